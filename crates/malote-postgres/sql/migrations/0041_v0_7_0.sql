@@ -39,6 +39,7 @@ CREATE TABLE malote.missed_type (
     first_at timestamptz NOT NULL,
     PRIMARY KEY (consumer, topic, type)
 ) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
+ALTER TABLE malote.saga ADD COLUMN seeds_children boolean;
 ALTER TABLE malote.saga_signal ADD COLUMN digest text, ADD COLUMN envelope uuid;
 DROP FUNCTION malote.claim_wait(malote.saga, text), malote.send_to_saga(text, malote.saga, json);
 
@@ -976,12 +977,32 @@ $$;
 -- that caused the start, show the same order. The horizon is the time up to which ended sagas have been forgotten, so that their IDs are
 -- free again. `saga/restore/origins.rs` in malote-core compares origins.
 
--- The hashes of the initial state and, in a handler, of the ID of the event being handled, which `malote_admission.current` has.
+-- What causes a start in this transaction, as a text that is the same after a restore. NULL outside a handler.
+-- For an event, that is its ID. But a saga's command gets a random ID, so the cause of a *child*, which a function of a *parent* saga
+-- starts, is the parent's seed and the call: the operation of a step or an undo, or the parent's end. A parent without `unique_keys` has
+-- no seed, and gives the hash that would be in it. Another order with the parent's key thus has other children.
+CREATE OR REPLACE FUNCTION malote.start_cause() RETURNS text
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    admission constant jsonb := nullif(current_setting('malote_admission.current', true), '');
+    parent constant uuid := coalesce(admission #>> '{address,malotesagaid}', admission ->> 'ended_saga');
+    cause text;
+BEGIN
+    IF parent IS NOT NULL THEN
+        SELECT coalesce(split_part(s.seed, '.', 2), nullif(split_part(s.origin, '.', 4), ''), split_part(s.origin, '.', 3))
+               || ' ' || coalesce(admission #>> '{address,malotesagaoperation}', parent || ':end')
+          INTO cause FROM malote.saga s WHERE s.id = parent AND s.seeds_children AND NOT s.removed;
+    END IF;
+    RETURN coalesce(cause, admission #>> '{headers,causationid}');
+END
+$$;
+
+-- The hashes of the initial state and of the cause, if there is one.
 -- Rust code computes its own hashes. They need not equal these, because a given saga is always started in SQL or always in Rust.
 CREATE OR REPLACE FUNCTION malote.origin_hashes(saga uuid, definition text, state text) RETURNS text
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-    cause constant text := nullif(current_setting('malote_admission.current', true), '')::jsonb #>> '{headers,causationid}';
+    cause constant text := malote.start_cause();
 BEGIN
     RETURN concat_ws('.', left(encode(sha256(convert_to(saga::text || 'state' || malote.normal_json(state), 'UTF8')), 'hex'), 16),
                      left(encode(sha256(convert_to(definition || 'cause' || cause, 'UTF8')), 'hex'), 16));
@@ -1197,20 +1218,24 @@ BEGIN
     -- the *origin* tells this saga from one with the same ID that a restore has lost: two times, then one or two hashes
     instance.origin := malote.new_origin(malote.origin_hashes(instance.id, instance.definition, state));
     IF has_unique_keys THEN
-        -- The steps' idempotency keys are derived from the *seed*. It has the origin's last hash: that of the event that started the saga,
-        -- or else of the state. So another order that reuses this business key gets other keys.
+        -- The steps' idempotency keys are derived from the *seed*. It has the origin's last hash: that of the event or the parent's
+        -- call that started the saga, or else of the state. So another order that reuses this business key gets other keys.
         instance.seed := malote.key_space() || '.' || substring(instance.origin FROM '[^.]+$');
     END IF;
 
     -- ON CONFLICT alone would wait for a coordinator that has updated the row
     INSERT INTO malote.saga (id, key, definition, version, status, heading, on_request, state, legs, entries, revision, steps, origin,
-                             seed, is_validated)
+                             seed, is_validated, seeds_children)
     SELECT instance.id, instance.key, instance.definition, instance.version, 'running', 'do', false, $3, '[]', 0, 0, '[]', instance.origin,
-           instance.seed, $5
+           instance.seed, $5, true
      WHERE NOT EXISTS (SELECT FROM malote.saga s WHERE s.id = instance.id)
     ON CONFLICT DO NOTHING;
     IF NOT FOUND THEN
         RETURN false;
+    END IF;
+    -- A batch of steps does not say which of them is the parent. finish_with_replies() fails, since a step could catch an error here.
+    IF has_unique_keys AND nullif(current_setting('malote_admission.current', true), '')::jsonb ?& '{batch,address}' THEN
+        PERFORM set_config('malote_admission.child', saga, true);
     END IF;
     -- a timer message without a name tells the coordinator to begin
     PERFORM malote.send_to_saga(service, instance, '{"timer":null}');
@@ -1672,6 +1697,65 @@ CREATE OR REPLACE FUNCTION malote.publish_for(
 ) RETURNS uuid LANGUAGE sql VOLATILE AS $$
     SELECT malote.publish_for(
         $1, $2, CASE WHEN $6 IS NULL THEN pg_catalog.convert_to($3, 'UTF8') ELSE malote.checked_text($2, $3, $6) END, $4, $5, $6, $7, $8)
+$$;
+
+-- From current/store/public/command_batches.sql.
+-- The same step of several sagas in one transaction of an application. It keeps its admissions as a batch of events does.
+
+-- After false, some rows may be written. The guard stays, so they cannot commit.
+CREATE OR REPLACE FUNCTION malote.begin_commands(tokens json) RETURNS boolean
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    token text;
+    fields text[];
+    ignored text;
+BEGIN
+    ignored := malote.guard_commit('finish_handler');
+    IF json_typeof(tokens) IS DISTINCT FROM 'array' OR json_array_length(tokens) = 0 THEN
+        RAISE invalid_parameter_value USING MESSAGE = 'begin_commands() needs a JSON array of at least one token',
+            HINT = 'Pass the member "maloteattempt" of each command.';
+    END IF;
+    FOREACH token IN ARRAY ARRAY(SELECT json_array_elements_text(tokens)) LOOP
+        IF NOT malote.admit(token) THEN
+            RETURN false;
+        END IF;
+        fields := fields || current_setting('malote_admission.current');
+        ignored := set_config('malote_admission.current', '', true);
+    END LOOP;
+    ignored := malote.store_batch(fields);
+    RETURN set_config('malote_admission.current', concat('{"batch": ', cardinality(fields), ', "address": {}}'), true) IS NOT NULL;
+END
+$$;
+
+-- `replies` has an array of the type, the payload and the topic for each command, in the order of the tokens. All three are strings.
+CREATE OR REPLACE FUNCTION malote.finish_with_replies(replies json) RETURNS boolean
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    batch constant jsonb := nullif(current_setting('malote_admission.current', true), '');
+    reply json;
+    n integer := 0;
+    ignored text;
+BEGIN
+    IF (batch ?& '{batch,address}' AND current_setting('malote_admission.awaits', true) = 'finish_handler') IS NOT TRUE THEN
+        RAISE object_not_in_prerequisite_state USING MESSAGE = 'finish_with_replies(): no batch of commands is running in this transaction',
+            HINT = 'A handler must not commit or roll back. Stop if begin_commands() returns false.';
+    ELSIF json_typeof(replies) IS DISTINCT FROM 'array' OR json_array_length(replies) <> (batch ->> 'batch')::integer THEN
+        RAISE integrity_constraint_violation USING
+            MESSAGE = format('finish_with_replies() needs a JSON array of %s replies', batch ->> 'batch');
+    ELSIF current_setting('malote_admission.child', true) <> '' THEN
+        RAISE feature_not_supported USING
+            MESSAGE = format('a step that starts saga "%s" cannot share a transaction', current_setting('malote_admission.child')),
+            DETAIL = 'That saga has unique_keys, so its idempotency keys depend on the step that starts it.',
+            HINT = 'Roll back. The sidecar sends each step again alone.';
+    END IF;
+    FOREACH reply IN ARRAY ARRAY(SELECT json_array_elements(replies)) LOOP
+        n := n + 1;
+        ignored := set_config('malote_admission.current',
+                              split_part(current_setting('malote_admission.batch_' || n % 16), E'\n', (n + 15) / 16), true);
+        ignored := malote.reply_bytes(reply ->> 0, convert_to(reply ->> 1, 'UTF8'), NULL, reply ->> 2);
+    END LOOP;
+    RETURN malote.clear_admission();
+END
 $$;
 
 -- From current/store/public/deferred_replies.sql.

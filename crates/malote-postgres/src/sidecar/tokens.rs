@@ -12,7 +12,7 @@ use malote_core::{
     inbox::Arrival,
     internal::{
         Incident,
-        functions::RUN,
+        functions::{RUN, ended_saga},
         id_seed, reply_attributes,
         restore::{Fingerprint, Origin},
     },
@@ -109,6 +109,9 @@ struct Fields<'a> {
     timeout_ms: i32,
     #[serde(skip_serializing_if = "Option::is_none")]
     flows: Option<Flows>,
+    /// The saga whose end function is called.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    ended_saga: Option<Uuid>,
     #[serde(flatten)]
     row: RowState,
     #[serde(flatten)]
@@ -206,6 +209,7 @@ impl Attempt<'_> {
             id_millis,
             timeout_ms: self.timeout.as_millis().try_into().unwrap_or(i32::MAX).max(1),
             flows,
+            ended_saga: ended_saga(event, consumer),
             row: state,
             command: self.is_command.then(command),
         }

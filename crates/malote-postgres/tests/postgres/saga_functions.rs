@@ -3,7 +3,7 @@
 use crate::{
     common::{open, open_with, spawn},
     grants::{create_role, without_public_execute},
-    session::{FINISH_HANDLER, Session, begin_batch, begin_handler},
+    session::{FINISH_HANDLER, Session, begin_batch, begin_handler, token},
 };
 use malote_core::{
     Class, chain,
@@ -197,6 +197,18 @@ async fn the_functions_work_in_another_schema() {
     store.store_saga_documents("shop", &[document(1, 1)]).await.unwrap();
     let calls = [START, READ, CANCEL, SIGNAL].join(";").replace("malote.", "other.");
     assert_eq!(Session::of(&store).await.run(&calls).await, "t");
+}
+
+#[tokio::test]
+async fn a_batch_of_steps_fails_if_one_starts_a_saga_with_unique_keys() {
+    const FINISH: &str =
+        r#"SELECT malote.finish_with_replies('[["done.v1", "{}", "replies"], ["done.v1", "{}", "replies"]]')"#;
+    let Some((store, mut db)) = with_document().await else { return };
+    let begin = format!("BEGIN; SELECT malote.begin_commands(to_json(ARRAY[{}, {}]))", token(1, true), token(2, true));
+    db.run(&format!("{begin}; {START}; {FINISH}; ROLLBACK")).await;
+    let unique = text(2, "integer", 1).replacen('{', r#"{"unique_keys": true, "#, 1);
+    store.store_saga_documents("shop", &[Document::parse(&unique).unwrap()]).await.unwrap();
+    db.fails(&format!("{begin}; {START}; {FINISH}"), "cannot share a transaction").await;
 }
 
 #[tokio::test]

@@ -2,6 +2,7 @@
 #![allow(missing_docs)]
 
 mod batches;
+mod children;
 mod commands;
 mod concurrency;
 mod connections;

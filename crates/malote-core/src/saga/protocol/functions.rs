@@ -2,7 +2,7 @@
 
 use crate::{
     event::{Envelope, IdempotencyKey},
-    saga::OperationId,
+    saga::{DEFINITION, INSTANCE, OperationId, VERSION},
 };
 use chrono::{DateTime, Utc};
 use std::time::Duration;
@@ -38,6 +38,14 @@ pub fn own_key(operation: &OperationId, command: &Envelope) -> IdempotencyKey {
         }
         None => operation.idempotency_key(),
     }
+}
+
+/// The saga of `service` whose end function this event calls. A plain end event has no version, and a command or a reply also names
+/// its definition.
+pub fn ended_saga(event: &Envelope, service: &str) -> Option<Uuid> {
+    let is_call =
+        event.source == service && attribute(event, VERSION).is_some() && attribute(event, DEFINITION).is_none();
+    if is_call { attribute(event, INSTANCE)?.parse().ok() } else { None }
 }
 
 /// An attempt that has ended without a result, and that may still have its effect.

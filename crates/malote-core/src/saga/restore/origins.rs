@@ -4,9 +4,9 @@
 //! same order, started again, or another customer's. It must accept the old replies only in the first case.
 //!
 //! So each instance has an [`Origin`], which its messages carry. It has hashes of the initial state and of the *cause*,
-//! the event whose handler started the saga. Instances that share a hash are the same saga, and the later one
-//! *continues* the earlier. Its times identify a third case: an instance that ended so long ago that its *tombstone*,
-//! the row that remains of a finished saga, has expired. That ID is free again.
+//! the event whose handler started the saga, or the call of a parent saga's function. Instances that share a hash are the
+//! same saga, and the later one *continues* the earlier. Its times identify a third case: an instance that ended so long
+//! ago that its *tombstone*, the row that remains of a finished saga, has expired. That ID is free again.
 
 use crate::{
     event::Envelope,

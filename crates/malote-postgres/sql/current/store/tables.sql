@@ -449,7 +449,9 @@ CREATE TABLE malote.saga (
     -- if its version has `unique_keys`: what its idempotency keys depend on (see Provenance)
     seed        text,
     -- whether a library has validated its initial state; NULL unless it was started in SQL, by release 0.6.0 or later
-    is_validated boolean
+    is_validated boolean,
+    -- whether the origins of the sagas that its functions start follow from its own; NULL unless it was started in SQL, by 0.7.0 or later
+    seeds_children boolean
 ) WITH (fillfactor = 80, vacuum_truncate = off, toast.vacuum_truncate = off);
 -- Lists, counts and alarms: the prefixes are few, and each is scanned separately.
 CREATE INDEX saga_standing ON malote.saga (definition, version, status, changed_at) WHERE NOT removed;

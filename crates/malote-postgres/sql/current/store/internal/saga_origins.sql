@@ -5,12 +5,32 @@
 -- that caused the start, show the same order. The horizon is the time up to which ended sagas have been forgotten, so that their IDs are
 -- free again. `saga/restore/origins.rs` in malote-core compares origins.
 
--- The hashes of the initial state and, in a handler, of the ID of the event being handled, which `malote_admission.current` has.
+-- What causes a start in this transaction, as a text that is the same after a restore. NULL outside a handler.
+-- For an event, that is its ID. But a saga's command gets a random ID, so the cause of a *child*, which a function of a *parent* saga
+-- starts, is the parent's seed and the call: the operation of a step or an undo, or the parent's end. A parent without `unique_keys` has
+-- no seed, and gives the hash that would be in it. Another order with the parent's key thus has other children.
+CREATE OR REPLACE FUNCTION malote.start_cause() RETURNS text
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    admission constant jsonb := nullif(current_setting('malote_admission.current', true), '');
+    parent constant uuid := coalesce(admission #>> '{address,malotesagaid}', admission ->> 'ended_saga');
+    cause text;
+BEGIN
+    IF parent IS NOT NULL THEN
+        SELECT coalesce(split_part(s.seed, '.', 2), nullif(split_part(s.origin, '.', 4), ''), split_part(s.origin, '.', 3))
+               || ' ' || coalesce(admission #>> '{address,malotesagaoperation}', parent || ':end')
+          INTO cause FROM malote.saga s WHERE s.id = parent AND s.seeds_children AND NOT s.removed;
+    END IF;
+    RETURN coalesce(cause, admission #>> '{headers,causationid}');
+END
+$$;
+
+-- The hashes of the initial state and of the cause, if there is one.
 -- Rust code computes its own hashes. They need not equal these, because a given saga is always started in SQL or always in Rust.
 CREATE OR REPLACE FUNCTION malote.origin_hashes(saga uuid, definition text, state text) RETURNS text
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-    cause constant text := nullif(current_setting('malote_admission.current', true), '')::jsonb #>> '{headers,causationid}';
+    cause constant text := malote.start_cause();
 BEGIN
     RETURN concat_ws('.', left(encode(sha256(convert_to(saga::text || 'state' || malote.normal_json(state), 'UTF8')), 'hex'), 16),
                      left(encode(sha256(convert_to(definition || 'cause' || cause, 'UTF8')), 'hex'), 16));

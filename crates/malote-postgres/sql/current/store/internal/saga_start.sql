@@ -70,20 +70,24 @@ BEGIN
     -- the *origin* tells this saga from one with the same ID that a restore has lost: two times, then one or two hashes
     instance.origin := malote.new_origin(malote.origin_hashes(instance.id, instance.definition, state));
     IF has_unique_keys THEN
-        -- The steps' idempotency keys are derived from the *seed*. It has the origin's last hash: that of the event that started the saga,
-        -- or else of the state. So another order that reuses this business key gets other keys.
+        -- The steps' idempotency keys are derived from the *seed*. It has the origin's last hash: that of the event or the parent's
+        -- call that started the saga, or else of the state. So another order that reuses this business key gets other keys.
         instance.seed := malote.key_space() || '.' || substring(instance.origin FROM '[^.]+$');
     END IF;
 
     -- ON CONFLICT alone would wait for a coordinator that has updated the row
     INSERT INTO malote.saga (id, key, definition, version, status, heading, on_request, state, legs, entries, revision, steps, origin,
-                             seed, is_validated)
+                             seed, is_validated, seeds_children)
     SELECT instance.id, instance.key, instance.definition, instance.version, 'running', 'do', false, $3, '[]', 0, 0, '[]', instance.origin,
-           instance.seed, $5
+           instance.seed, $5, true
      WHERE NOT EXISTS (SELECT FROM malote.saga s WHERE s.id = instance.id)
     ON CONFLICT DO NOTHING;
     IF NOT FOUND THEN
         RETURN false;
+    END IF;
+    -- A batch of steps does not say which of them is the parent. finish_with_replies() fails, since a step could catch an error here.
+    IF has_unique_keys AND nullif(current_setting('malote_admission.current', true), '')::jsonb ?& '{batch,address}' THEN
+        PERFORM set_config('malote_admission.child', saga, true);
     END IF;
     -- a timer message without a name tells the coordinator to begin
     PERFORM malote.send_to_saga(service, instance, '{"timer":null}');

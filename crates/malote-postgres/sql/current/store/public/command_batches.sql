@@ -40,6 +40,11 @@ BEGIN
     ELSIF json_typeof(replies) IS DISTINCT FROM 'array' OR json_array_length(replies) <> (batch ->> 'batch')::integer THEN
         RAISE integrity_constraint_violation USING
             MESSAGE = format('finish_with_replies() needs a JSON array of %s replies', batch ->> 'batch');
+    ELSIF current_setting('malote_admission.child', true) <> '' THEN
+        RAISE feature_not_supported USING
+            MESSAGE = format('a step that starts saga "%s" cannot share a transaction', current_setting('malote_admission.child')),
+            DETAIL = 'That saga has unique_keys, so its idempotency keys depend on the step that starts it.',
+            HINT = 'Roll back. The sidecar sends each step again alone.';
     END IF;
     FOREACH reply IN ARRAY ARRAY(SELECT json_array_elements(replies)) LOOP
         n := n + 1;
