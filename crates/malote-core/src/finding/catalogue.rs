@@ -313,8 +313,9 @@ catalogue! {
     /// A database with sagas of functions was restored or moved, or had a failover that no process has seen to be synchronous.
     /// What those sagas did in lost commits is unknown.
     DatabaseRestored = "database-restored", Critical,
-        advice: "Unless no commit was lost, compare the calls that effects have made since then with the sagas, and repeat lost \
-                 signals and cancellations. Then resolve the incident.",
+        advice: "A planned switchover or move loses no commit if the new server had caught up, so just resolve the incident. \
+                 Otherwise compare the calls that effects have made since then with the sagas, repeat lost signals and \
+                 cancellations, and then resolve it.",
         remedy: "See [function steps after a restore](../function-steps.md#after-a-restore).";
     /// A service skipped events while no process had their handler, and a process with that handler has returned.
     EventsSkipped = "events-skipped", Critical,
