@@ -7,7 +7,7 @@ use super::{events::Events, topic_id};
 use crate::{config::Credentials, lock, log::LogLimiter};
 use malote_core::{
     TransportError,
-    internal::{AssignedPartition, GroupOffset, PartitionState},
+    internal::{AssignedPartition, PartitionState},
 };
 use rdkafka::{
     ClientConfig, ClientContext, Offset, TopicPartitionList,
@@ -39,24 +39,24 @@ pub(crate) async fn inspect_partitions(
     let (doing, (reply, answer)) = ("reading the offsets of partitions", oneshot::channel());
     // not a blocking task, for which a runtime that shuts down would wait
     let inspecting = thread::Builder::new().name("malote-kafka-at".into()).spawn(move || {
+        let failed = |error| TransportError::transient(doing, error);
         let inspect = || {
-            let inspector = Inspector::new(&config, &credentials)?;
-            let states = inspector.inspect(&partitions, since)?;
-            let is_own =
-                |state: &PartitionState| matches!(state.group, Some(GroupOffset::Tracked(_))) || state.end == 0;
-            if !is_starting || states.iter().all(is_own) {
-                return Ok(states);
+            if is_starting {
+                // only a client with this level waits for such a commit, but it cannot see a partition's end
+                let stable = Inspector::new(config.clone().set("isolation.level", "read_committed"), &credentials);
+                let stable = stable.map_err(failed)?;
+                stable.await_commits(&stable.with_leader(&partitions).map_err(failed)?).map_err(|error| {
+                    let doing = "waiting for the group's offsets, which another program's open transaction may hold";
+                    TransportError::transient(doing, error)
+                })?;
             }
-            // only a client with this level waits for such a commit, but it cannot see a partition's end
-            let stable = Inspector::new(config.clone().set("isolation.level", "read_committed"), &credentials)?;
-            stable.await_commits(&states)?;
-            inspector.inspect(&partitions, since)
+            Inspector::new(&config, &credentials).and_then(|it| it.inspect(&partitions, since)).map_err(failed)
         };
         // the caller may be gone
         let _ = reply.send(inspect());
     });
     inspecting.map_err(|e| TransportError::transient(doing, e))?;
-    answer.await.map_err(|e| TransportError::transient(doing, e))?.map_err(|e| TransportError::transient(doing, e))
+    answer.await.map_err(|e| TransportError::transient(doing, e))?
 }
 
 struct InspectContext {
@@ -132,10 +132,13 @@ impl Inspector {
         Ok(partitions.iter().filter_map(state).collect())
     }
 
-    fn await_commits(&self, states: &[PartitionState]) -> KafkaResult<()> {
-        let mut list = TopicPartitionList::with_capacity(states.len());
-        for PartitionState { assigned, .. } in states {
-            list.add_partition(&assigned.topic, assigned.partition);
+    fn await_commits(&self, partitions: &[&AssignedPartition]) -> KafkaResult<()> {
+        if partitions.is_empty() {
+            return Ok(());
+        }
+        let mut list = TopicPartitionList::with_capacity(partitions.len());
+        for at in partitions {
+            list.add_partition(&at.topic, at.partition);
         }
         self.0.committed_offsets(list, QUERY_TIMEOUT).map(drop)
     }

@@ -231,6 +231,8 @@ async fn records_that_mostly_lack_a_key_are_reported_until_the_relay_sends_none_
         takeover.assert_reports(parameters, Kind::PartitionerDiffers, "have no key").await;
         assert_eq!(takeover.start("partitioner.TOPIC=java").await, None);
     }
+    let Some(takeover) = Takeover::of(6, None, none).await else { return };
+    takeover.assert_reports("record_key.TOPIC=none", Kind::PartitionerDiffers, "by an entity").await;
     let most: fn(i64) -> Vec<u8> = |number| if number < 6 { Vec::new() } else { text_key(number) };
     let Some(takeover) = Takeover::of(6, None, most).await else { return };
     assert_eq!(takeover.start("").await, None);

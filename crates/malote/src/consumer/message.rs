@@ -7,10 +7,7 @@ use malote_core::{
     RecordOffset, RetryState, ServiceStore, Store, ToPark, cut_reason,
     inbox::is_sealed,
     inspect::ONLY_FOR,
-    internal::{
-        delivery::{Call, Origin, State, Symptom, Withheld},
-        formats::is_ordered_by_partition,
-    },
+    internal::delivery::{Call, Origin, State, Symptom, Withheld},
     saga::Address,
     wire,
 };
@@ -35,6 +32,8 @@ pub(super) struct RoutedMessage<'e, S: Store> {
     pub(super) lane: Lane,
     /// Identifies the queue that keeps its order in memory.
     pub(super) key: u64,
+    /// Whether that is its partition's queue.
+    is_in_partition_order: bool,
     pub(super) suspicion: Suspicion,
     /// Whether its partition's previous owner still has it in an open transaction.
     pub(super) is_locked: bool,
@@ -89,6 +88,7 @@ impl<'e, S: ServiceStore> RoutedMessage<'e, S> {
         engine: &'e Engine<S>,
         Delivery { place, record }: Delivery,
         content: Content,
+        has_format: bool,
     ) -> Result<Self, RecordOffset> {
         let event = content.envelope();
         let only_for = event.and_then(|event| event.headers.iter().find(|(name, _)| name == ONLY_FOR));
@@ -100,16 +100,16 @@ impl<'e, S: ServiceStore> RoutedMessage<'e, S> {
         // an unreadable record has a lane to itself
         let key = event.map_or_else(|| place.name(), |event| engine.service.lane_key(event));
         let lane = Lane { topic: place.topic.clone(), key };
+        // That is the only order that a topic's other programs know for such records. Each still has its own lane, so that one
+        // failure does not hold up a whole partition.
+        let is_in_partition_order = has_format && record.key.as_ref().is_none_or(|key| key.is_empty());
         let key = match event {
-            // Each still has its own lane, so that one failure does not hold up a whole partition.
-            Some(event) if is_ordered_by_partition(event, &record) => {
-                engine.hasher.hash_one((&lane.topic, place.partition))
-            }
+            _ if is_in_partition_order => engine.hasher.hash_one((&lane.topic, place.partition)),
             // a saga's lane is narrower than its key
             Some(event) => engine.hasher.hash_one((&lane.topic, &event.key)),
             None => engine.hasher.hash_one((&lane.topic, &lane.key)),
         };
-        Ok(Self::new(engine, content, Source::Transport(place), lane, key, record))
+        Ok(Self { is_in_partition_order, ..Self::new(engine, content, Source::Transport(place), lane, key, record) })
     }
 
     /// Routes the messages of a claim.
@@ -148,6 +148,7 @@ impl<'e, S: ServiceStore> RoutedMessage<'e, S> {
             aliases: Vec::new(),
             lane,
             key,
+            is_in_partition_order: false,
             suspicion,
             is_locked: false,
             runs: 0,
@@ -261,9 +262,9 @@ impl<S: Store> RoutedMessage<'_, S> {
         self.envelope().map(|envelope| &*envelope.kind)
     }
 
-    /// Whether its lane is that of all messages in its queue. Those of a saga, and mapped records without a key, have their own.
+    /// Whether its lane is that of all messages in its queue. Those of a saga, and records in their partition's queue, have their own.
     pub(super) fn has_lane_of_queue(&self) -> bool {
-        self.envelope().is_some_and(|event| event.key == self.lane.key && !is_ordered_by_partition(event, &self.record))
+        !self.is_in_partition_order && self.envelope().is_some_and(|event| event.key == self.lane.key)
     }
 
     /// Its name if it has no event id.

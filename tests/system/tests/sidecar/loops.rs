@@ -23,7 +23,7 @@ impl Scene {
         self.until_rows(&sent, 1).await.remove(0)
     }
 
-    async fn defer(&self, call: Call) {
+    async fn reply_later(&self, call: Call) {
         let mut tx = self.admit(&call).await.expect("it is admitted");
         run(&mut tx, &format!("SELECT malote.reply_later('room {}')", call.n())).await.unwrap();
         tx.commit().await.unwrap();
@@ -39,7 +39,7 @@ async fn elements_are_sent_in_order_and_wait_together_for_their_deferred_replies
     for (room, sent) in [(3, "1"), (1, "2"), (2, "3")] {
         let call = scene.next().await;
         assert_eq!((call.n(), &*scene.sent_elements(1).await), (room, sent));
-        scene.defer(call).await;
+        scene.reply_later(call).await;
     }
     for room in [2, 1, 3] {
         scene.execute(&format!("SELECT malote.send_reply('app', 'room {room}', 'book.done', '{{}}')")).await;

@@ -103,16 +103,6 @@ pub fn forwarded_from(record: &RawRecord) -> Option<&str> {
     str::from_utf8(wire::header(record, FORWARDED)?).ok()
 }
 
-/// Whether `event` is from a record without a key, of a topic that other programs share. They know only its partition's order.
-pub fn is_ordered_by_partition(event: &Envelope, record: &RawRecord) -> bool {
-    if record.key.as_ref().is_some_and(|key| !key.is_empty()) {
-        return false;
-    }
-    // malote's outbox sends such a record only to those topics
-    let is_from_outbox = event.sequence.is_some() && wire::header(record, "ce_partitionkey").is_some();
-    is_from_outbox || event.source == topic_source(&event.topic)
-}
-
 /// Whether a record has anything that malote does not write itself, so that a format may apply to it.
 pub fn is_foreign(record: &RawRecord) -> bool {
     let is_own = |name: &str| name.starts_with("ce_") || matches!(name, "content-type" | "traceparent" | "tracestate");

@@ -14,7 +14,7 @@ mod values;
 pub use copies::{OTHER_TOPIC, map_as_on, with_identity_of_original};
 pub use mapping::{
     COPIED_HEADERS, FORWARDED, Mapped, MappedRecord, RECORD_TIME, cloud_event_type, forwarded_from, has_copied_headers,
-    is_foreign, is_ordered_by_partition, topic_source,
+    is_foreign, topic_source,
 };
 pub use proposal::propose;
 pub use values::is_encoded_key;

@@ -3,8 +3,8 @@
 use super::{
     Placement,
     messages::{
-        count_differs, encoded, how_to_choose, how_to_correct, how_to_resolve, joined, keyless, misplaced, structured,
-        unchecked,
+        count_differs, encoded, how_to_choose, how_to_correct, how_to_resolve, joined, keyless, misplaced,
+        placed_without_keys, structured, unchecked,
     },
 };
 use crate::{
@@ -104,7 +104,11 @@ pub(in crate::topics) fn decide(topic: &str, given: &Given, sample: &Sample) -> 
     // only a new choice can move keys: later, the hidden records may be the publisher's own
     let is_new_choice = given.may_wait || (given.replaces_stored && given.may_adopt);
     let unchecked = (is_new_choice && sample.has_hidden_keys()).then(|| unchecked(topic, partitioner));
-    let keyless = if given.is_keyless { None } else { keyless(topic, sample) };
+    let keyless = match given.is_keyless {
+        false => keyless(topic, sample),
+        true if given.may_wait => placed_without_keys(topic, sample),
+        true => None,
+    };
     let contradiction = joined([misplaced, encoded, structured(topic, sample), keyless, unchecked]);
     let is_count_uncertain = inferred.is_uncertain && given.partitions.is_none();
     Decision::Use { placement, contradiction, low_count, is_count_uncertain }

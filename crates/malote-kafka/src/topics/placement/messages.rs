@@ -63,9 +63,19 @@ pub(super) fn keyless(topic: &str, sample: &Sample) -> Option<String> {
     Some(format!(
         "{keyless} of {} sampled records of the topic {topic} have no key, but malote sends one. A consumer that expects none may fail, \
          and malote's events can overtake the earlier records. To send no key, add record_key.{topic}=none to the transport's URL. \
-         If the earlier producer chose the partition by an entity, let the consumers catch up too",
+         To send keys all the same, name the topic's partitioner",
         sample.records
     ))
+}
+
+/// The same if malote sends no key either. With several partitions, the earlier producer may still have chosen them by an entity.
+pub(super) fn placed_without_keys(topic: &str, sample: &Sample) -> Option<String> {
+    (sample.mostly_keyless().is_some() && sample.count() > 1).then(|| {
+        format!(
+            "the records of the topic {topic} have no key, so malote cannot tell how they were placed. If their producer chose the \
+             partition by an entity, malote's events can overtake that entity's earlier records"
+        )
+    })
 }
 
 /// The advice if the keys fit no partitioner.

@@ -5,7 +5,8 @@ use crate::consumer::{
     Consumer,
     message::{Content, RoutedMessage, Suspicion},
 };
-use malote_core::{Delivery, RecordOffset, ServiceStore, Store, internal::routing::Activity};
+use crate::lock::lock;
+use malote_core::{Delivery, RecordFormat, RecordOffset, ServiceStore, Store, internal::routing::Activity};
 use std::ops::ControlFlow;
 
 /// The routed records of one fetch.
@@ -24,7 +25,9 @@ impl<S: ServiceStore> Consumer<S> {
     ) -> ControlFlow<(), RoutedFetch<'c, S>> {
         self.claim_partitions(partitions, &deliveries).await?;
         let (mut messages, mut ignored) = (Vec::with_capacity(deliveries.len()), Vec::new());
-        for received in Box::pin(self.apply_formats(deliveries)).await? {
+        let fetch = Box::pin(self.apply_formats(deliveries)).await?;
+        let formats = lock(&self.formats.stored).clone();
+        for received in fetch {
             let (content, delivery, aliases) = match received {
                 Received::Record(delivery, aliases) => {
                     (Content::decode(&delivery.place.topic, &delivery.record), delivery, aliases)
@@ -38,7 +41,8 @@ impl<S: ServiceStore> Consumer<S> {
                 }
             };
             let suspicion = if partitions.is_suspect(&delivery.place) { Suspicion::Counted } else { Suspicion::None };
-            match RoutedMessage::delivered(&self.engine, delivery, content) {
+            let has_format = formats.get(&delivery.place.topic).is_some_and(RecordFormat::reads_plain_records);
+            match RoutedMessage::delivered(&self.engine, delivery, content, has_format) {
                 Ok(mut message) => {
                     message.suspicion = suspicion;
                     message.set_aliases(aliases);

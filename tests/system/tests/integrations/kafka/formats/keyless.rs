@@ -28,7 +28,16 @@ async fn records_without_a_key_run_in_the_order_of_their_partition_and_pass_a_pa
     let Some(mail) = Mail::<Sqlite, TEST>::open().await else { return };
     for n in 1..=20 {
         let value = format!(r#"{{"n":{n}}}"#);
-        mail.producer.send(FutureRecord::<(), _>::to(TOPICS[TEST]).payload(&value), STALL_LIMIT).await.unwrap();
+        let mut record = FutureRecord::<(), _>::to(TOPICS[TEST]).payload(&value);
+        // every other one is a CloudEvent, as from malote's relay
+        if n % 2 == 0 {
+            let id = n.to_string();
+            let attributes =
+                [("ce_specversion", "1.0"), ("ce_id", &id), ("ce_source", "shop"), ("ce_type", "order.placed.v1")];
+            let add = |all: OwnedHeaders, (key, value)| all.insert(Header { key, value: Some(value) });
+            record = record.headers(attributes.into_iter().fold(OwnedHeaders::new(), add));
+        }
+        mail.producer.send(record, STALL_LIMIT).await.unwrap();
     }
     let service = Service::new(&mail.name, mail.store.clone(), mail.kafka.clone())
         .effect(with(mail.calls.clone(), call), record_result)
