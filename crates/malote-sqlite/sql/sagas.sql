@@ -35,10 +35,11 @@ SELECT s.definition, s.version, s.ended_at IS NOT NULL AS has_ended, s.removed, 
 -- name: find_signal_claim
 -- The hash of the signal that has decided attempt $3 of step $2 of saga $1, or still may. The history shows if the coordinator has
 -- ignored it instead, as it does an invalid one. The redrive of a signal that was applied is ignored too, but changes nothing.
+-- An early signal's entry is stored as ignored, with attempt 0.
 SELECT digest FROM malote_saga_signal AS s
  WHERE saga = +$1 AND step = +$2 AND attempt = +$3
    AND (SELECT max(l.what IN ('done', 'refused')) OR NOT max(l.what IN ('ignored', 'unreadable')) FROM malote_saga_log AS l
-         WHERE l.saga = s.saga AND l.envelope = s.envelope) IS NOT 0
+         WHERE l.saga = s.saga AND l.envelope = s.envelope AND l.attempt IS NOT 0) IS NOT 0
 
 -- name: save_signal_claim
 -- $1 to $3: as in `find_signal_claim`; $4: the signal's hash; $5: the ID of its message.

@@ -103,6 +103,10 @@ pub struct Settings {
     #[arg(skip)]
     #[serde(skip)]
     pub requires_route: bool,
+    /// Whether the relay refuses a default column if the table suggests another.
+    #[arg(skip)]
+    #[serde(skip)]
+    pub checks_defaults: bool,
     /// Prefix for topics that come from a column
     #[arg(long, value_name = "PREFIX", help_heading = TABLE)]
     pub topic_prefix: Option<String>,
@@ -257,6 +261,7 @@ impl Settings {
             topic: self.topic.or(file.topic),
             routes: [file.routes, self.routes].concat(),
             requires_route: self.requires_route,
+            checks_defaults: self.checks_defaults,
             headers,
             time_zone: self.time_zone.or(file.time_zone),
             epoch_unit: self.epoch_unit.or(file.epoch_unit),

@@ -56,7 +56,7 @@ on_each_store!(
 );
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_rows_of_a_service_with_a_format_go_only_to_its_declared_topics() {
+async fn the_rows_of_a_service_with_a_format_need_declared_topics_and_certain_columns() {
     let Some(url) = servers::fresh_database("shop") else { return };
     let settings = format!(
         "[services.shop]\nstore = '{url}'\nemits = [{{ type = 'placed.v1', topic = 'orders' }}, {{ type = 'paid.v1', topic = 'money' }}]\n\
@@ -69,7 +69,11 @@ async fn the_rows_of_a_service_with_a_format_go_only_to_its_declared_topics() {
         insert(&db, kind, n, n).await;
     }
     cli.ends(0, "migrate");
-    let relay = Relay::start(&cli, "--table outbox --transport embedded:log.db");
+    run(&db, "ALTER TABLE outbox ADD message_key text, ADD n bigserial, ADD status text DEFAULT 'pending'").await;
+    let refused = "relay run --http 127.0.0.1:0 --table outbox --transport embedded:log.db";
+    cli.complains(2, refused, &["--column key=message_key --column order=n --column published=status"]);
+    let columns = "--column key=aggregate_id --column order=created_at --column published=published_at";
+    let relay = Relay::start(&cli, &format!("--table outbox --transport embedded:log.db {columns}"));
     relay.logs("set --column headers=headers");
     relay.logs("does not declare the type OrderShipped");
     let reader = Embedded::open(cli.path("log.db")).await.expect("opened");

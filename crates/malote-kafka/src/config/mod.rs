@@ -26,6 +26,8 @@ use std::{
 
 /// The partition count of new topics, unless one is configured.
 pub(crate) const DEFAULT_PARTITIONS: u32 = 6;
+/// The value of `record_key.TOPIC`.
+const NO_KEY: &str = "none";
 pub(crate) const DAY: Duration = Duration::from_secs(24 * 3600);
 
 /// Collects the settings of a [`Kafka`].
@@ -148,7 +150,7 @@ impl Builder {
             return Ok(self.topic_partitioner(topic, partitioner()?));
         }
         if let Some(topic) = key.strip_prefix("record_key.") {
-            return if value == "none" { Ok(self.without_record_key(topic)) } else { Err(wrong("record_key", "none")) };
+            return if value == NO_KEY { Ok(self.without_record_key(topic)) } else { Err(wrong("record_key", NO_KEY)) };
         }
         Ok(match key {
             "partitioner" => self.partitioner(partitioner()?),

@@ -64,6 +64,9 @@ pub async fn service(
                 // the runtime checks this for a service, but not for an adopted table
                 malote::Store::takes_writes(&store).await?;
                 let found = crate::connect::table::find(&store, server, table).await?;
+                if settings.checks_defaults {
+                    Box::pin(check_defaults(&store, &found, settings)).await?;
+                }
                 let relay = crate::connect::table::relay(&store, &found, settings, transport.clone()).await?;
                 let relay =
                     formats.iter().cloned().fold(relay, |relay, (topic, format)| relay.topic_format(topic, format));
@@ -74,6 +77,27 @@ pub async fn service(
         }
     })
     .await
+}
+
+/// Fails if `malote relay init` would choose another column than the default, for a role that the settings leave open.
+#[cfg(not(files_only))]
+async fn check_defaults(
+    store: &malote::postgres::Postgres,
+    table: &malote::postgres::catalog::Table,
+    settings: &Settings,
+) -> Result<(), OpenError> {
+    // a table for which nothing can be proposed gets only the relay's own checks
+    let Ok(proposal) = super::propose::Proposal::of(store, table, settings.clone()).await else { return Ok(()) };
+    let options = crate::connect::table::other_columns(settings, &proposal.settings);
+    if options.is_empty() {
+        return Ok(());
+    }
+    Err(OpenError::Permanent(format!(
+        "{} has columns that its previous relay may have used in place of the defaults: {}. Name the column for each of these \
+         roles; `malote relay init` proposes all settings",
+        table.full_name(),
+        options.join(" ")
+    )))
 }
 
 async fn outbox<S: ServiceStore>(

@@ -100,9 +100,11 @@ impl Args {
         let services = services.into_iter().map(|(name, url)| {
             self.database.check(&name, &url)?;
             let mut settings = settings::get()?.relay_of(&name, &self.settings)?;
-            if settings.table.is_some() && !settings.names_topics() {
-                let mut declared = declared_routes(&name)?;
-                settings.requires_route = !declared.is_empty();
+            let mut declared = if settings.table.is_some() { declared_routes(&name)? } else { Vec::new() };
+            // other programs read such a topic, and expect the rows as their previous relay has sent them
+            settings.checks_defaults = !declared.is_empty();
+            if !declared.is_empty() && !settings.names_topics() {
+                settings.requires_route = true;
                 declared.retain(|(kind, _)| !settings.routes.iter().any(|(given, _)| pattern::matches(given, kind)));
                 settings.routes.extend(declared);
             }

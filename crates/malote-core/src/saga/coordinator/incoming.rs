@@ -79,7 +79,10 @@ impl<'e> Incoming<'e> {
             (need(DEFINITION)?.to_owned(), need(VERSION)?.parse().map_err(|_| invalid(VERSION))?);
         let saga = need(INSTANCE)?.parse().map_err(|_| invalid(INSTANCE))?;
         let denied = fired.cancel.as_ref().and_then(|cancel| cancel.denied.clone());
-        let from = |actor| Some(Sender { envelope: envelope.id, actor, denied });
+        let given_up = attribute(envelope, LAST_DELIVERY);
+        // a last delivery is a copy, and the history names the message that its sender knows
+        let original = given_up.and(envelope.causation_id).unwrap_or(envelope.id);
+        let from = |actor| Some(Sender { envelope: original, actor, denied });
         let (input, sender) = match fired {
             FiredTimer { signal: Some(signal), .. } => {
                 let payload = signal.payload.get().to_owned().into();
@@ -92,7 +95,6 @@ impl<'e> Incoming<'e> {
             FiredTimer { timer: Value::String(name), .. } => (Input::Deadline(name), None),
             FiredTimer { .. } => return Err(Failure::reject(format!("the payload is not a valid {}", envelope.kind))),
         };
-        let given_up = attribute(envelope, LAST_DELIVERY);
         Ok(Self { envelope, definition, version, saga, input, given_up, sender, address: None })
     }
 

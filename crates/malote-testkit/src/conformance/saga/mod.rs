@@ -50,7 +50,12 @@ pub(super) fn entry(n: u64, what: EntryKind) -> Entry {
 }
 
 pub(super) fn leg(id: &str, state: StepState) -> Leg {
-    Leg { id: LegId::from(id.to_owned()), state, doing: StepRequest::default(), undoing: None }
+    Leg {
+        id: LegId::from(id.to_owned()),
+        state,
+        doing: StepRequest { asks: 1, ..StepRequest::default() },
+        undoing: None,
+    }
 }
 
 pub(super) async fn insert<S: ServiceStore>(store: &S, instance: &Stored) -> bool {

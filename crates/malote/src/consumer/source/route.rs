@@ -1,11 +1,13 @@
 //! Routes the records of a fetch.
 
 use super::{crash_tracking::OwnedPartitions, formats::Received};
-use crate::consumer::{
-    Consumer,
-    message::{Content, RoutedMessage, Suspicion},
+use crate::{
+    consumer::{
+        Consumer,
+        message::{Content, RoutedMessage, Suspicion},
+    },
+    lock::lock,
 };
-use crate::lock::lock;
 use malote_core::{Delivery, RecordFormat, RecordOffset, ServiceStore, Store, internal::routing::Activity};
 use std::ops::ControlFlow;
 

@@ -83,8 +83,8 @@ fn a_renamed_field_of_a_signal_stops_only_a_saga_that_has_kept_the_default() {
     };
     let old = parse(&version(1, "cents"));
     // the present name, the saga's inputs, its value, the waived fields, and whether it is stopped
-    let cases: [(&str, &[&str], &str, &[&str], bool); 6] = [
-        ("amount", &["held", "yes"], "0", &[], true),
+    let cases = [
+        ("amount", &["held", "yes"][..], "0", &[][..], true),
         ("amount", &["held", "yes"], "0.0", &[], true),
         ("amount", &["held", "yes"], "700", &[], false),
         ("amount", &["held", "yes"], "0", &["cents"], false),

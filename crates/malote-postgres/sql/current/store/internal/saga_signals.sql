@@ -38,9 +38,9 @@ BEGIN
     IF claim.envelope IS NULL OR NOT has_table_privilege('malote.saga_log', 'SELECT') THEN
         RETURN claim.type IS NOT NULL;
     END IF;
-    -- the redrive of a signal that was applied is ignored too
+    -- The redrive of a signal that was applied is ignored too. An early signal's entry is stored as ignored, with attempt 0.
     RETURN (SELECT bool_or(l.what IN ('done', 'refused')) OR NOT bool_or(l.what IN ('ignored', 'unreadable')) FROM malote.saga_log l
-             WHERE l.saga = claim.saga AND l.envelope = claim.envelope) IS NOT FALSE;
+             WHERE l.saga = claim.saga AND l.envelope = claim.envelope AND l.attempt IS DISTINCT FROM 0) IS NOT FALSE;
 END
 $$;
 
