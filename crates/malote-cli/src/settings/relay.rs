@@ -239,7 +239,6 @@ impl Settings {
     }
 
     /// The column that was named for a role.
-    #[cfg(not(files_only))]
     pub fn column(&self, role: ColumnRole) -> Option<&str> {
         self.columns.iter().rfind(|(named, _)| *named == role).map(|(_, column)| &**column)
     }
