@@ -34,7 +34,8 @@ def test_every_element_is_a_part_and_an_argument(service: Service[Tx]) -> None:
     assert answer
     result = Scenario(saga, CART).reply(answer).done(reserve, {"hold": "b"}).run()
     assert result.state.holds == {"0": "tea", "1": "b"}
-    assert result.sent == [saga.messages(reserve).command(CART, TEA)] * 2
+    carts = [CART, CART.model_copy(update={"holds": {"0": "tea"}})]
+    assert result.sent == [saga.messages(reserve).command(cart, TEA) for cart in carts]
     assert send(service, "cart.reserve.undo", {"malote_element": "anything"}).reply
     with pytest.raises(Reject, match=r"malote_element\.count \(greater_than\)"):
         send(service, "cart.reserve", CART_JSON | {"malote_element": {"sku": "tea", "count": 0}})

@@ -45,6 +45,9 @@ impl<'s, S: SagaState> Script<'s, S> {
 
     /// Replies to the first unanswered command that has this reply type, or else to the last one again.
     pub fn reply(&mut self, kind: &str, payload: &str, step: Option<&str>) -> Result<(), String> {
+        if let Some(name) = step {
+            self.defer_parts_before(name)?;
+        }
         let sim = &self.0;
         let matches = |send: &&Send| {
             let leg = &send.address.operation.leg;
@@ -58,6 +61,20 @@ impl<'s, S: SagaState> Script<'s, S> {
         let operation = operation.ok_or_else(|| format!("no command with the reply {kind} has been sent"))?;
         let input = reply(operation, &message(kind, payload.into()));
         self.feed(input)
+    }
+
+    /// A part of a loop can reply ahead of its turn only if the earlier ones have deferred their replies.
+    fn defer_parts_before(&mut self, name: &str) -> Result<(), String> {
+        let instance = &self.0.instance;
+        let Some(at) = instance.legs.iter().position(|leg| leg.is_queued() && leg.id.to_string() == name) else {
+            return Ok(());
+        };
+        let earlier = instance.legs[..at].iter().filter(|leg| leg.id.step == instance.legs[at].id.step);
+        let unanswered = earlier.filter(|leg| leg.state.is_pending());
+        for operation in Vec::from_iter(unanswered.map(|leg| instance.operation(leg, Direction::Do))) {
+            self.feed(Input::deferred(&operation))?;
+        }
+        Ok(())
     }
 
     /// Sends a signal of a type that a step waits for.

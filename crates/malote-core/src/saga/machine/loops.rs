@@ -7,7 +7,7 @@
 //! A queued leg is stored as one that rests, and has never been sent. Release 0.6.0 therefore waits for it, and never passes it.
 
 use super::working_state::{LegIndex, Transition};
-use crate::saga::{Direction, IgnoredReason, Leg, OperationId, Sent, StepState, definition::exchange::Asked};
+use crate::saga::{Direction, IgnoredReason, Input, Leg, OperationId, Sent, StepState, definition::exchange::Asked};
 
 /// Begins the name of the message that reports a deferred reply. The operation follows. The SQL function `reply_later` sends it like a
 /// timer, which earlier releases ignore.
@@ -16,6 +16,14 @@ const DEFERRED: &str = "deferred ";
 /// The operation whose reply is deferred, if this is the name of such a message.
 pub(in crate::saga) fn deferred_operation(name: &str) -> Option<OperationId> {
     name.strip_prefix(DEFERRED)?.parse().ok()
+}
+
+impl Input {
+    /// The report that an operation's reply is deferred.
+    #[doc(hidden)]
+    pub fn deferred(operation: &OperationId) -> Self {
+        Self::Deadline(format!("{DEFERRED}{operation}"))
+    }
 }
 
 impl Leg {

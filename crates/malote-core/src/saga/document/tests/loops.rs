@@ -24,7 +24,7 @@ impl Run {
     /// The last command defers its reply.
     fn defer(&mut self) {
         let operation = &self.sent.last().unwrap().address.operation;
-        self.feed(Input::Deadline(format!("deferred {operation}")));
+        self.feed(Input::deferred(operation));
     }
 
     #[track_caller]
@@ -36,7 +36,7 @@ impl Run {
 #[test]
 fn deferred_parts_wait_together_and_their_results_keep_the_order_of_the_list() {
     let mut run = start("{LOOP,UNDO,'done':{'map[part]':'reply.n'}}");
-    let first = Input::Deadline(format!("deferred {}", run.sent[0].address.operation));
+    let first = Input::deferred(&run.sent[0].address.operation);
     run.defer();
     run.feed(first);
     run.assert_sent(&["c", "a"]);
