@@ -131,29 +131,7 @@ fn fitted(mut layout: Layout, table: &Table, settings: &Settings) -> (Layout, Ve
     (layout, warnings)
 }
 
-/// The options for those `proposed` columns that differ from the defaults which `settings` would use.
-pub fn other_columns(settings: &Settings, proposed: &Settings) -> Vec<String> {
-    let Layout { id, key, order, mark, .. } = layout("", "", settings);
-    let published = if let Mark::Time(column) = mark { Some(column) } else { None };
-    let defaults = [
-        (ColumnRole::Id, Some(id)),
-        (ColumnRole::Key, Some(key)),
-        (ColumnRole::Order, order),
-        (ColumnRole::Published, published),
-    ];
-    let mut options = Vec::new();
-    for (role, default) in defaults {
-        if settings.column(role).is_none()
-            && let Some(column) = proposed.column(role)
-            && !default.is_some_and(|default| default.eq_ignore_ascii_case(&unquoted(column)))
-        {
-            options.push(format!("--column {role}={column}"));
-        }
-    }
-    options
-}
-
-fn layout(schema: &str, table: &str, settings: &Settings) -> Layout {
+pub fn layout(schema: &str, table: &str, settings: &Settings) -> Layout {
     let known = match settings.layout {
         Some(Known::Debezium) => Layout::debezium(table),
         Some(Known::PublishedAt) | None => Layout::published_at(table),

@@ -69,10 +69,12 @@ async fn the_rows_of_a_service_with_a_format_need_declared_topics_and_certain_co
         insert(&db, kind, n, n).await;
     }
     cli.ends(0, "migrate");
-    run(&db, "ALTER TABLE outbox ADD message_key text, ADD n bigserial, ADD status text DEFAULT 'pending'").await;
-    let refused = "relay run --http 127.0.0.1:0 --table outbox --transport embedded:log.db";
-    cli.complains(2, refused, &["--column key=message_key --column order=n --column published=status"]);
-    let columns = "--column key=aggregate_id --column order=created_at --column published=published_at";
+    run(&db, "ALTER TABLE outbox ADD message_key text, ADD n bigint UNIQUE, ADD status smallint").await;
+    let choices = ["id=id|n", "key=aggregate_id|message_key", "order=created_at|n", "published=published_at|status"];
+    for command in ["run --http 127.0.0.1:0 --transport embedded:log.db", "init"] {
+        cli.complains(2, &format!("relay {command} --table outbox"), &choices);
+    }
+    let columns = "--column id=id --column key=aggregate_id --column order=created_at --column published=published_at";
     let relay = Relay::start(&cli, &format!("--table outbox --transport embedded:log.db {columns}"));
     relay.logs("set --column headers=headers");
     relay.logs("does not declare the type OrderShipped");

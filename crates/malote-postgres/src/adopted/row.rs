@@ -51,7 +51,7 @@ impl RowDefaults {
         let kind = required("kind", &self.kind)?;
         if self.requires_route && topic_of(row).is_none() {
             return Err(format!(
-                "the service does not declare the type {kind}, so its topic is unknown. Add it to `emits`, or set --route TYPE=TOPIC \
+                "the service does not declare the type {kind} on exactly one topic. Add it to `emits`, or set --route TYPE=TOPIC \
                  or --column topic=COLUMN"
             ));
         }

@@ -2,7 +2,7 @@
 //!
 //! The output is valid TOML. Everything but the settings is a comment.
 
-use super::propose::Proposal;
+use super::{declared, doubts::doubts, propose::Proposal};
 use crate::{
     connect::{
         database::DatabaseArgs,
@@ -63,9 +63,20 @@ impl Args {
         let name = self.settings.table.as_deref().unwrap_or_default();
         let table = table::find(store, server, name).await.map_err(failed)?;
         let given = Settings { table: Some(table.quoted.clone()), ..self.settings.clone() };
-        let Proposal { settings, mut notes, .. } = Proposal::of(store, &table, given).await?;
-        let (adoption, warnings) = table::adoption(&table, &settings).map_err(failed)?;
+        let mut routed = given.clone();
+        declared::apply(service, &mut routed)?;
+        // the declared routes apply without being written
+        let flagged = Settings { routes: given.routes.clone(), ..routed };
+        let Proposal { mut settings, mut notes, .. } = Proposal::of(store, &table, flagged).await?;
+        if settings.checks_defaults
+            && let Some(why) = doubts(&table, &given, &settings)
+        {
+            return Err(CommandError::new(table.full_name(), why));
+        }
         let entries = entries(&settings);
+        settings.requires_route = false;
+        declared::apply(service, &mut settings)?;
+        let (adoption, warnings) = table::adoption(&table, &settings).map_err(failed)?;
         let command = commented(&format!("\nThe same as a command:\n  {}", command(&entries)));
         output::print(&format!("{}{command}", toml(service, &entries)))?;
         let preview = adoption.preview(store).await.map_err(failed)?;

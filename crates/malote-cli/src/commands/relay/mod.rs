@@ -1,5 +1,8 @@
 //! `malote relay`: lists, sets up, runs and resets relays.
 
+mod declared;
+#[cfg(not(files_only))]
+mod doubts;
 #[cfg(not(files_only))]
 mod init;
 mod list;

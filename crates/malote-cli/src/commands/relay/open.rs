@@ -79,25 +79,20 @@ pub async fn service(
     .await
 }
 
-/// Fails if `malote relay init` would choose another column than the default, for a role that the settings leave open.
+/// Fails if a default column may not be the one that the table's previous relay has used.
 #[cfg(not(files_only))]
 async fn check_defaults(
     store: &malote::postgres::Postgres,
     table: &malote::postgres::catalog::Table,
     settings: &Settings,
 ) -> Result<(), OpenError> {
-    // a table for which nothing can be proposed gets only the relay's own checks
-    let Ok(proposal) = super::propose::Proposal::of(store, table, settings.clone()).await else { return Ok(()) };
-    let options = crate::connect::table::other_columns(settings, &proposal.settings);
-    if options.is_empty() {
-        return Ok(());
+    use super::doubts::{doubts, omissions};
+    let proposal = super::propose::Proposal::of(store, table, settings.clone()).await;
+    let proposed = proposal.as_ref().map_or(settings, |proposal| &proposal.settings);
+    match doubts(table, settings, proposed).or_else(|| omissions(settings, proposed)) {
+        Some(why) => Err(OpenError::Permanent(format!("{}: {why}", table.full_name()))),
+        None => Ok(()),
     }
-    Err(OpenError::Permanent(format!(
-        "{} has columns that its previous relay may have used in place of the defaults: {}. Name the column for each of these \
-         roles; `malote relay init` proposes all settings",
-        table.full_name(),
-        options.join(" ")
-    )))
 }
 
 async fn outbox<S: ServiceStore>(

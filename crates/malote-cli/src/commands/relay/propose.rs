@@ -228,6 +228,9 @@ impl<'t> Proposal<'t> {
             return Ok(());
         }
         let topic = self.assign(Role::Topic, self.named(TOPIC, |_| true));
+        if topic.is_none() && self.settings.requires_route {
+            return Ok(());
+        }
         let topics = match topic.or(self.assigned(Role::Type)) {
             Some(column) => self.values(column).await?,
             None => self.settings.event_type.iter().cloned().collect(),

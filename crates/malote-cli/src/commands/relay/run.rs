@@ -5,11 +5,11 @@
 //!               /ready says what is waited for
 //! ```
 
-use super::open;
+use super::{declared, open};
 use crate::{
     connect::{
         database::DatabaseArgs,
-        retry, sources,
+        retry,
         store::Url,
         transport::{self, OpenTransport},
     },
@@ -19,8 +19,7 @@ use crate::{
     shared::process::{serve, stop_on_signals},
 };
 use futures::future::join_all;
-use malote::{EventType, Health, Runtime, State, telemetry};
-use malote_core::internal::pattern;
+use malote::{Health, Runtime, State, telemetry};
 use tokio_util::sync::CancellationToken;
 
 /// Run a relay until SIGTERM or Ctrl-C
@@ -100,40 +99,13 @@ impl Args {
         let services = services.into_iter().map(|(name, url)| {
             self.database.check(&name, &url)?;
             let mut settings = settings::get()?.relay_of(&name, &self.settings)?;
-            let mut declared = if settings.table.is_some() { declared_routes(&name)? } else { Vec::new() };
-            // other programs read such a topic, and expect the rows as their previous relay has sent them
-            settings.checks_defaults = !declared.is_empty();
-            if !declared.is_empty() && !settings.names_topics() {
-                settings.requires_route = true;
-                declared.retain(|(kind, _)| !settings.routes.iter().any(|(given, _)| pattern::matches(given, kind)));
-                settings.routes.extend(declared);
+            if settings.table.is_some() {
+                declared::apply(&name, &mut settings)?;
             }
             Ok(ServiceRelay { name, url, settings })
         });
         services.collect()
     }
-}
-
-/// The topic that a service declares for each of its types and their names in a format; none unless one of these topics has a format.
-/// A table's rows would otherwise go to a topic of their type's name, which the format's other programs do not read.
-fn declared_routes(service: &str) -> Result<Vec<(String, String)>, CommandError> {
-    let formats = &settings::get()?.topics;
-    if formats.is_empty() {
-        return Ok(Vec::new());
-    }
-    let services = sources::topology()?.services.into_iter().filter(|declared| declared.name == service);
-    let emitted = Vec::from_iter(services.flat_map(|of| Vec::from_iter(of.all_emitted().cloned())));
-    if !emitted.iter().any(|event| formats.contains_key(&event.topic)) {
-        return Ok(Vec::new());
-    }
-    let mut routes = Vec::new();
-    for EventType { name, topic } in emitted {
-        if let Some(section) = formats.get(&topic) {
-            routes.extend(section.record_format().foreign_names(&name).map(|other| (other.to_owned(), topic.clone())));
-        }
-        routes.push((name, topic));
-    }
-    Ok(routes)
 }
 
 impl ServiceRelay {

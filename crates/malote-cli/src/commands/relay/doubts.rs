@@ -1,0 +1,64 @@
+//! Finds the roles for which a table does not show which column its previous relay has used.
+//!
+//! A wrong choice repeats or reorders events without an error. So a role is settled only if it is named, or if one column can have it.
+
+use crate::{
+    connect::table::layout,
+    settings::relay::{ColumnRole as Role, Settings},
+};
+use malote::postgres::{
+    Layout, Mark,
+    catalog::{Column, Kind, Table},
+};
+
+/// Says what to set, if a role that `given` leaves open has several candidates, or if the table has no key. The candidates are the
+/// default column, the `proposed` one, and any whose type suits the role.
+pub fn doubts(table: &Table, given: &Settings, proposed: &Settings) -> Option<String> {
+    let Layout { id, key, order, mark, .. } = layout("", "", given);
+    let published = if let Mark::Time(column) = mark { Some(column) } else { None };
+    let mut options = Vec::new();
+    for (role, default) in
+        [(Role::Id, Some(id)), (Role::Key, Some(key)), (Role::Order, order), (Role::Published, published)]
+    {
+        if given.column(role).is_some() || (role == Role::Published && given.delete) {
+            continue;
+        }
+        let names = [default.as_deref(), proposed.column(role)];
+        let known = Vec::from_iter(names.into_iter().flatten().filter_map(|name| Some(&table.column(name)?.name)));
+        let candidates = table.columns.iter().filter(|column| known.contains(&&column.name) || suits(role, column));
+        match &Vec::from_iter(candidates.map(|column| &*column.name))[..] {
+            [] if role == Role::Key => options.push(format!("--column {role}=COLUMN")),
+            [] | [_] => {}
+            several => options.push(format!("--column {role}={}", several.join("|"))),
+        }
+    }
+    (!options.is_empty()).then(|| format!("name the columns that its previous relay has used: {}", options.join(" ")))
+}
+
+/// Says which options to add, if the relay would use a default in place of a `proposed` column.
+pub fn omissions(given: &Settings, proposed: &Settings) -> Option<String> {
+    let Layout { id, key, order, .. } = layout("", "", given);
+    let mut options = Vec::new();
+    for (role, default) in [(Role::Id, Some(id)), (Role::Key, Some(key)), (Role::Order, order)] {
+        if given.column(role).is_none()
+            && let Some(column) = proposed.column(role)
+            && !default.is_some_and(|default| default.eq_ignore_ascii_case(column))
+        {
+            options.push(format!("--column {role}={column}"));
+        }
+    }
+    (!options.is_empty())
+        .then(|| format!("it lacks default columns; add {}, as `malote relay init` proposes", options.join(" ")))
+}
+
+fn suits(role: Role, column: &Column) -> bool {
+    let name = column.name.to_lowercase();
+    match role {
+        Role::Id => column.unique,
+        Role::Order => column.serial || (column.unique && column.kind == Kind::Number),
+        Role::Published => {
+            matches!(column.kind, Kind::Boolean | Kind::Enum) || name.contains("status") || name.ends_with("state")
+        }
+        _ => false,
+    }
+}
