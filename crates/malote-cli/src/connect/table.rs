@@ -92,6 +92,7 @@ pub fn adoption(table: &Table, settings: &Settings) -> Result<(Adoption, Vec<Str
     adoption = settings.time_zone.iter().fold(adoption, Adoption::time_zone);
     adoption = settings.filter.iter().fold(adoption, Adoption::filter);
     adoption = settings.epoch_unit.iter().map(|unit| unit.duration()).fold(adoption, Adoption::epoch_unit);
+    adoption = adoption.only_topics(settings.known_topics.clone());
     adoption = if settings.requires_route { adoption.require_route() } else { adoption };
     adoption = if settings.force_row_security { adoption.force_row_security() } else { adoption };
     adoption = if settings.force_default { adoption.force_default() } else { adoption };

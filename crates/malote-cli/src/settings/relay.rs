@@ -103,10 +103,10 @@ pub struct Settings {
     #[arg(skip)]
     #[serde(skip)]
     pub requires_route: bool,
-    /// Whether the relay refuses a default column if the table suggests another.
+    /// The only topics to which rows may go. Empty unless the service emits to a topic with a format.
     #[arg(skip)]
     #[serde(skip)]
-    pub checks_defaults: bool,
+    pub known_topics: Vec<String>,
     /// Prefix for topics that come from a column
     #[arg(long, value_name = "PREFIX", help_heading = TABLE)]
     pub topic_prefix: Option<String>,
@@ -260,7 +260,7 @@ impl Settings {
             topic: self.topic.or(file.topic),
             routes: [file.routes, self.routes].concat(),
             requires_route: self.requires_route,
-            checks_defaults: self.checks_defaults,
+            known_topics: self.known_topics,
             headers,
             time_zone: self.time_zone.or(file.time_zone),
             epoch_unit: self.epoch_unit.or(file.epoch_unit),

@@ -70,7 +70,7 @@ async fn the_rows_of_a_service_with_a_format_need_declared_topics_and_certain_co
     }
     cli.ends(0, "migrate");
     run(&db, "ALTER TABLE outbox ADD message_key text, ADD n bigint UNIQUE, ADD status smallint").await;
-    let choices = ["id=id|n", "key=aggregate_id|message_key", "order=created_at|n", "published=published_at|status"];
+    let choices = ["id=id|", "key=aggregate_id|message_key|", "order=created_at|", "published=published_at|"];
     for command in ["run --http 127.0.0.1:0 --transport embedded:log.db", "init"] {
         cli.complains(2, &format!("relay {command} --table outbox"), &choices);
     }
@@ -85,6 +85,15 @@ async fn the_rows_of_a_service_with_a_format_need_declared_topics_and_certain_co
     relay.stop();
     let unsent = sqlx::query_scalar::<_, String>("SELECT event_type FROM outbox WHERE published_at IS NULL");
     assert_eq!(unsent.fetch_all(&db).await.expect("read"), ["OrderShipped"]);
+
+    run(&db, "DELETE FROM outbox").await;
+    insert(&db, "placed.v1", 5, 5).await;
+    let relay = Relay::start(
+        &cli,
+        &format!("--table outbox --transport embedded:log.db {columns} --column topic=aggregate_type"),
+    );
+    relay.logs("does not declare the topic payment");
+    relay.stop();
 }
 
 #[tokio::test(flavor = "multi_thread")]

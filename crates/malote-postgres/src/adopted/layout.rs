@@ -105,6 +105,8 @@ pub struct Adoption {
     /// Type patterns with their topics.
     pub(super) routes: Vec<(String, String)>,
     pub(super) requires_route: bool,
+    /// Empty if any topic is allowed.
+    pub(super) known_topics: Vec<String>,
     pub(super) headers: Option<String>,
     /// Header names with their columns.
     pub(super) header_columns: Vec<(String, String)>,
@@ -131,6 +133,7 @@ impl Adoption {
             topic: None,
             routes: Vec::new(),
             requires_route: false,
+            known_topics: Vec::new(),
             headers: None,
             header_columns: Vec::new(),
             trace: None,
@@ -212,6 +215,14 @@ impl Adoption {
     #[must_use]
     pub fn require_route(mut self) -> Self {
         self.requires_route = true;
+        self
+    }
+
+    /// Makes a dead letter of each row for another topic, unless the list is empty.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn only_topics(mut self, topics: Vec<String>) -> Self {
+        self.known_topics = topics;
         self
     }
 

@@ -156,6 +156,7 @@ impl Adopted {
                 kind: roles.kind.map_or("type".into(), |column| column.name.clone()),
                 topic: roles.topic.map_or("topic".into(), |column| column.name.clone()),
                 requires_route: adoption.requires_route,
+                known_topics: adoption.known_topics.clone(),
                 payload: roles.payload.kind,
                 media_type: adoption.media_type.clone(),
                 header_names: adoption.header_columns.iter().map(|(name, _)| name.clone()).collect(),

@@ -29,6 +29,7 @@ pub(super) struct RowDefaults {
     pub(super) kind: String,
     pub(super) topic: String,
     pub(super) requires_route: bool,
+    pub(super) known_topics: Vec<String>,
     pub(super) payload: Kind,
     pub(super) media_type: Option<String>,
     /// The names of the headers that have a column each.
@@ -56,6 +57,11 @@ impl RowDefaults {
             ));
         }
         let topic = required("topic", &self.topic)?;
+        if !self.known_topics.is_empty() && !self.known_topics.contains(&topic) {
+            return Err(format!(
+                "the service does not declare the topic {topic}. Add it to `emits`, or set --route TYPE=TOPIC"
+            ));
+        }
         let payload: Option<&[u8]> = get(row, "payload")?;
         if payload.is_none() && !get::<bool>(row, "bare")? {
             let is_missing = self.payload == Kind::LargeObject;

@@ -12,8 +12,12 @@ use malote_core::internal::pattern;
 /// previous relay has sent them.
 pub fn apply(service: &str, settings: &mut Settings) -> Result<(), CommandError> {
     let declared = declared_routes(service)?;
-    settings.checks_defaults = !declared.is_empty();
-    if declared.is_empty() || settings.names_topics() {
+    if declared.is_empty() {
+        return Ok(());
+    }
+    let routed = declared.iter().chain(&settings.routes).map(|(_, topic)| topic);
+    settings.known_topics = routed.chain(&settings.topic).cloned().collect();
+    if settings.names_topics() {
         return Ok(());
     }
     settings.requires_route = true;

@@ -12,7 +12,7 @@ use malote::postgres::{
 };
 
 /// Says what to set, if a role that `given` leaves open has several candidates, or if the table has no key. The candidates are the
-/// default column, the `proposed` one, and any whose type suits the role.
+/// default column, the `proposed` one, and any that suits the role or has no known purpose.
 pub fn doubts(table: &Table, given: &Settings, proposed: &Settings) -> Option<String> {
     let Layout { id, key, order, mark, .. } = layout("", "", given);
     let published = if let Mark::Time(column) = mark { Some(column) } else { None };
@@ -25,12 +25,19 @@ pub fn doubts(table: &Table, given: &Settings, proposed: &Settings) -> Option<St
         }
         let names = [default.as_deref(), proposed.column(role)];
         let known = Vec::from_iter(names.into_iter().flatten().filter_map(|name| Some(&table.column(name)?.name)));
-        let candidates = table.columns.iter().filter(|column| known.contains(&&column.name) || suits(role, column));
-        match &Vec::from_iter(candidates.map(|column| &*column.name))[..] {
+        let is_candidate =
+            |column: &&Column| known.contains(&&column.name) || suits(role, column) || is_unexplained(column, proposed);
+        let mut candidates = Vec::from_iter(table.columns.iter().filter(is_candidate));
+        candidates.sort_by_key(|column| !known.contains(&&column.name));
+        match &Vec::from_iter(candidates.iter().map(|column| &*column.name))[..] {
             [] if role == Role::Key => options.push(format!("--column {role}=COLUMN")),
             [] | [_] => {}
             several => options.push(format!("--column {role}={}", several.join("|"))),
         }
+    }
+    // its previous relay may have kept a position elsewhere, and have sent most rows
+    if proposed.delete && !given.delete && given.layout.is_none() && given.filter.is_none() {
+        options.push("--delete if every row is unsent, or else --filter".into());
     }
     (!options.is_empty()).then(|| format!("name the columns that its previous relay has used: {}", options.join(" ")))
 }
@@ -49,6 +56,14 @@ pub fn omissions(given: &Settings, proposed: &Settings) -> Option<String> {
     }
     (!options.is_empty())
         .then(|| format!("it lacks default columns; add {}, as `malote relay init` proposes", options.join(" ")))
+}
+
+/// Whether a column has no role, so that the previous relay may have used it for any.
+fn is_unexplained(column: &Column, proposed: &Settings) -> bool {
+    let names =
+        proposed.columns.iter().map(|(_, name)| &**name).chain(proposed.headers.iter().map(|(_, name)| &**name));
+    let mut explained = names.chain(["aggregate_type", "aggregatetype"]);
+    !proposed.columns.is_empty() && !explained.any(|name| name.eq_ignore_ascii_case(&column.name))
 }
 
 fn suits(role: Role, column: &Column) -> bool {

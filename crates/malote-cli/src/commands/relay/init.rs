@@ -68,7 +68,7 @@ impl Args {
         // the declared routes apply without being written
         let flagged = Settings { routes: given.routes.clone(), ..routed };
         let Proposal { mut settings, mut notes, .. } = Proposal::of(store, &table, flagged).await?;
-        if settings.checks_defaults
+        if !settings.known_topics.is_empty()
             && let Some(why) = doubts(&table, &given, &settings)
         {
             return Err(CommandError::new(table.full_name(), why));
@@ -77,7 +77,8 @@ impl Args {
         settings.requires_route = false;
         declared::apply(service, &mut settings)?;
         let (adoption, warnings) = table::adoption(&table, &settings).map_err(failed)?;
-        let command = commented(&format!("\nThe same as a command:\n  {}", command(&entries)));
+        let declaring = if settings.known_topics.is_empty() { None } else { Some(service) };
+        let command = commented(&format!("\nThe same as a command:\n  {}", command(&entries, declaring)));
         output::print(&format!("{}{command}", toml(service, &entries)))?;
         let preview = adoption.preview(store).await.map_err(failed)?;
         notes.extend(warnings.iter().chain(&preview.warnings).map(|warning| format!("Warning: {warning}.")));
@@ -169,7 +170,8 @@ fn toml(service: &str, entries: &[(&str, Entry)]) -> String {
     )
 }
 
-fn command(entries: &[(&str, Entry)]) -> String {
+/// The relay needs the `service` if it is to apply that service's declaration.
+fn command(entries: &[(&str, Entry)], service: Option<&str>) -> String {
     let option = |name: &str, value: &str| {
         let is_plain = !value.is_empty() && value.chars().all(|c| c.is_ascii_alphanumeric() || "_-.=/".contains(c));
         let value = if is_plain { value.to_owned() } else { format!("'{}'", value.replace('\'', r"'\''")) };
@@ -187,7 +189,11 @@ fn command(entries: &[(&str, Entry)]) -> String {
             }
         }
     });
-    format!("malote relay run --store \"$DATABASE_URL\" --transport \"$KAFKA\"{}", options.collect::<String>())
+    let source = match service {
+        Some(service) => option("service", service),
+        None => r#" --store "$DATABASE_URL" --transport "$KAFKA""#.to_owned(),
+    };
+    format!("malote relay run{source}{}", options.collect::<String>())
 }
 
 fn first_row(preview: &Preview) -> String {

@@ -64,7 +64,7 @@ pub async fn service(
                 // the runtime checks this for a service, but not for an adopted table
                 malote::Store::takes_writes(&store).await?;
                 let found = crate::connect::table::find(&store, server, table).await?;
-                if settings.checks_defaults {
+                if !settings.known_topics.is_empty() {
                     Box::pin(check_defaults(&store, &found, settings)).await?;
                 }
                 let relay = crate::connect::table::relay(&store, &found, settings, transport.clone()).await?;
