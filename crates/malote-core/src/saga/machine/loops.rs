@@ -30,7 +30,7 @@ impl Leg {
     /// Whether it is a part of a loop that has yet to be sent.
     #[doc(hidden)]
     pub fn is_queued(&self) -> bool {
-        self.state == StepState::Resting && self.doing.asks == 0
+        self.id.part.is_some() && self.state == StepState::Resting && self.doing.asks == 0
     }
 
     /// What its request in this direction is built from.
