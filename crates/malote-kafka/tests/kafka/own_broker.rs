@@ -112,7 +112,8 @@ async fn read_and_write_are_enough_and_what_is_missing_is_named() {
 async fn a_hidden_topic_stops_no_other_although_topics_may_be_created() {
     let Some(_installed) = servers::kafka() else { return };
     let broker = servers::Kafka::start_with(AUTHORIZER).unwrap();
-    let (bootstrap, topics) = (broker.bootstrap(), ["hidden", "only-creatable", "open"].map(str::to_owned));
+    let bootstrap = broker.bootstrap();
+    let topics = ["hidden", "only-creatable", "open"].map(str::to_owned);
     ensure(&Kafka::connect(bootstrap).unwrap(), &topics[..1]).await.unwrap();
     add_acl(bootstrap, ALLOW, ALL, CLUSTER, "kafka-cluster");
     add_acl(bootstrap, ALLOW, CREATE, TOPIC, "only-creatable");

@@ -35,7 +35,9 @@ impl Topics {
             None => 0,
         };
         unused.insert(topic.to_owned(), UnusedPartitions { count, checked_at: Instant::now(), sampled_records });
-        let (this, topic, store) = (self.clone(), topic.to_owned(), store.clone());
+        let this = self.clone();
+        let topic = topic.to_owned();
+        let store = store.clone();
         tokio::spawn(async move {
             let _turn = this.comparing.lock().await;
             if let Err(why) = this.compare_unused(&topic, count, used, &*store).await {

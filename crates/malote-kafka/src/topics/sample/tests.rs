@@ -142,7 +142,8 @@ fn no_sampled_key_moves_and_many_keys_tell_the_count() {
     let mut random = fastrand::Rng::with_seed(45);
     for _ in 0..5_000 {
         let count = random.u32(1..40);
-        let (used, keys) = (random.u32(1..=count), random.usize(..60));
+        let used = random.u32(1..=count);
+        let keys = random.usize(..60);
         let hashes = std::iter::repeat_with(|| random.u32(..1 << 31)).take(keys);
         let placements: Vec<_> = hashes.map(|hash| (hash, hash % used)).collect();
         let written: Vec<_> = (0..count).map(|at| placements.iter().any(|(_, partition)| *partition == at)).collect();

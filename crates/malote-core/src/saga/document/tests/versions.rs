@@ -173,7 +173,8 @@ fn a_lower_release_stands_in_only_if_it_ignores_no_field_that_it_knows_and_no_re
         (|it| it["steps"][2]["fields"] = json!(["new"]), false),
     ];
     for (change, expected) in cases {
-        let (deployed, higher) = (deploy(&first(), &json!({}), &[]), parse(&second(change)));
+        let deployed = deploy(&first(), &json!({}), &[]);
+        let higher = parse(&second(change));
         let stands_in = |kind| matches!(deployed.fit(&higher, kind, &[]), Fit::Ahead { is_compatible: true });
         assert_eq!([stands_in("hold"), stands_in("charge")], [true, expected]);
     }
@@ -438,10 +439,8 @@ fn every_element_is_a_part_by_its_position() {
     document["steps"][0]["each"] = json!({"in": "state.lines", "by_position": true});
     document["steps"][0]["fields"] = json!({"sku": "part.sku"});
     assert_eq!(parse(&document).problems(), [""; 0]);
-    let (saga, state) = (
-        parse(&document).beside_earlier_coordinator().saga(),
-        r#"{"id":"1","cents":5,"lines":[{"sku":"a"},{"sku":"a"}]}"#,
-    );
+    let saga = parse(&document).beside_earlier_coordinator().saga();
+    let state = r#"{"id":"1","cents":5,"lines":[{"sku":"a"},{"sku":"a"}]}"#;
     let mut instance = saga.begin_stored(uuid::Uuid::nil(), state.into()).unwrap();
     let sends = saga.advance_stored(&mut instance, Input::Started).unwrap().sends;
     assert_eq!(Vec::from_iter(sends.iter().map(|send| send.address.operation.leg.to_string())), ["hold#0", "hold#1"]);
