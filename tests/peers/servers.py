@@ -88,9 +88,13 @@ class Topic:
 
     def rewind(self, group: str, partitions: int = PARTITIONS) -> None:
         """Moves a group without members to the start of the first so many partitions."""
-        first = [TopicPartition(self.name, number, 0) for number in range(partitions)]
+        self.commit(group, dict.fromkeys(range(partitions), 0))
+
+    def commit(self, group: str, offsets: dict[int, int]) -> None:
+        """Sets the offsets of a group without members, by partition."""
+        listed = [TopicPartition(self.name, number, offset) for number, offset in offsets.items()]
         with closing(self._consumer(group)) as consumer:
-            _wait_for_kafka(lambda: consumer.commit(offsets=first, asynchronous=False), bool)
+            _wait_for_kafka(lambda: consumer.commit(offsets=listed, asynchronous=False), bool)
 
     def _consumer(self, group: str) -> Consumer:
         """It never joins the group."""

@@ -53,3 +53,22 @@ def test_a_partition_without_the_old_consumers_offset_is_reported(malote: Malote
         handler.effects(records=1)
     with psycopg.connect(handler.store) as tx:
         assert tx.execute("SELECT kind FROM malote.incident").fetchall() == [("history-read",)]
+
+
+@pytest.mark.parametrize("group_suffix", ["", "-retry"])
+def test_a_service_is_not_drained_if_a_retry_topic_has_lost_its_offset(malote: Malote, group_suffix: str) -> None:
+    topic, group = Topic(unique("orders")), unique("mail")
+    retries = Topic(f"{topic.name}-retry")
+    produce(topic, Event("o1", 1))
+    produce(retries, Event("o1", 0))
+    topic.rewind(group)
+    retries.commit(group + group_suffix, {PARTITIONS - 1: 1})
+    with malote.handler(topic, f'type = "{PLACED}"', group) as handler:
+        handler.effects(records=1)
+    assert malote.is_drained(handler)
+
+    # as after an expiry, the group would start at the first record
+    retries.rewind(group + group_suffix)
+    assert not malote.is_drained(handler)
+    retries.commit(group + group_suffix, {PARTITIONS - 1: 1})
+    assert malote.is_drained(handler)

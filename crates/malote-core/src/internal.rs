@@ -102,7 +102,7 @@ pub mod positions {
     pub use crate::delivery::positions::*;
     pub use crate::{
         operate::actions::{PendingSeek, Unfinished},
-        transport::{GroupAdmin, OtherTopic, PreviousConsumer},
+        transport::{GroupAdmin, OtherTopic, PreviousConsumer, PreviousOffset},
     };
 }
 

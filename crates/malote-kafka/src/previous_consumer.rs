@@ -6,7 +6,7 @@
 use crate::{KafkaShared, owners, subscription};
 use malote_core::{
     TransportError, chain,
-    internal::positions::{GroupAdmin as _, OtherTopic, PartitionBounds, PreviousConsumer},
+    internal::positions::{GroupAdmin as _, OtherTopic, PartitionBounds, PreviousConsumer, PreviousOffset},
 };
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -31,32 +31,36 @@ pub(crate) async fn find(
     let mut topics = kafka.topics.all_partitions().await?;
     topics.retain(|(topic, _)| !topic.starts_with("__"));
     let commits = external_commits(kafka, group, topics.clone()).await?;
-    let mut previous = PreviousConsumer::default();
     if commits.is_empty() {
-        return Ok(previous);
+        return Ok(PreviousConsumer::default());
     }
-    if commits.values().any(|metadata| is_of_streams(metadata)) {
-        // It commits no offsets for a global table. A topic with the service's prefix is malote's own.
-        let is_input = |topic: &&String| match commits.get(*topic) {
-            Some(metadata) => is_of_streams(metadata),
-            None => !topic.starts_with(&format!("{group}.")),
-        };
-        let inputs = Vec::from_iter(consumed.iter().filter(is_input).cloned());
-        if inputs.len() > 1 {
-            previous.merged_topics = inputs;
-        }
-        let is_state = |topic: &&String| topic.starts_with(&format!("{group}-")) && topic.ends_with("-changelog");
-        previous.state_topics = topics.iter().map(|(topic, _)| topic).filter(is_state).cloned().collect();
-    }
-    let inherited = Vec::from_iter(consumed.iter().filter(|topic| commits.contains_key(*topic)).cloned());
-    previous.may_commit_last_handled = is_one_record_behind(kafka, group, &inherited).await?;
-    let others = commits.into_keys().filter(|topic| !consumed.contains(topic));
-    previous.other_topics = read_by(kafka, group, others.collect()).await?;
-    topics.retain(|(topic, _)| {
-        !consumed.contains(topic) && previous.other_topics.iter().all(|other| other.name != *topic)
-    });
-    previous.other_topics.extend(retry_topics(kafka, group, consumed, topics).await);
-    Ok(previous)
+    let (merged_topics, state_topics) = match commits.values().any(|metadata| is_of_streams(metadata)) {
+        true => (merged_topics(group, consumed, &commits), state_topics(group, &topics)),
+        false => (Vec::new(), Vec::new()),
+    };
+    let (inherited, others): (Vec<_>, _) = commits.into_keys().partition(|topic| consumed.contains(topic));
+    let may_commit_last_handled = is_one_record_behind(kafka, group, &inherited).await?;
+    topics.retain(|(topic, _)| !consumed.contains(topic) && !others.contains(topic));
+    let mut other_topics = read_by(kafka, group, others).await?;
+    other_topics.extend(retry_topics(kafka, group, consumed, topics).await);
+    Ok(PreviousConsumer { other_topics, merged_topics, state_topics, may_commit_last_handled })
+}
+
+/// The inputs of a Kafka Streams application, if it has several. `commits` has the metadata of each topic's offsets.
+fn merged_topics(group: &str, consumed: &[String], commits: &BTreeMap<String, String>) -> Vec<String> {
+    // It commits no offsets for a global table. A topic with the service's prefix is malote's own.
+    let is_input = |topic: &&String| match commits.get(*topic) {
+        Some(metadata) => is_of_streams(metadata),
+        None => !topic.starts_with(&format!("{group}.")),
+    };
+    let inputs = Vec::from_iter(consumed.iter().filter(is_input).cloned());
+    if inputs.len() > 1 { inputs } else { Vec::new() }
+}
+
+/// The changelogs of a Kafka Streams application's state stores.
+fn state_topics(group: &str, topics: &[(String, u32)]) -> Vec<String> {
+    let is_state = |topic: &&String| topic.starts_with(&format!("{group}-")) && topic.ends_with("-changelog");
+    topics.iter().map(|(topic, _)| topic).filter(is_state).cloned().collect()
 }
 
 /// Whether no partition's offset has reached its end, although some lack only one old record. A transaction's marker is none.
@@ -111,7 +115,7 @@ async fn retry_topics(
         match of_retry_group.await.unwrap_or_default().pop() {
             Some(other) => found.push(other),
             None if has_failure_of(kafka, group, &topic).await => {
-                found.push(OtherTopic { name: topic, is_abandoned: true })
+                found.push(OtherTopic { name: topic, is_abandoned: true, offsets: Vec::new() })
             }
             None => {}
         }
@@ -129,10 +133,18 @@ async fn read_by(kafka: &KafkaShared, group: &str, names: Vec<String>) -> Result
     let assigned = assigned_topics(kafka, group, &names).await?;
     let mut found = Vec::new();
     for name in names {
-        let is_abandoned = !assigned.contains(&name) && has_backlog(kafka, &name, &bounds).await;
-        found.push(OtherTopic { name, is_abandoned });
+        let is_unread = !assigned.contains(&name);
+        let is_abandoned = is_unread && has_backlog(kafka, &name, &bounds).await;
+        let unread = bounds.iter().filter(|of| is_unread && of.topic == name);
+        let offsets = unread.filter_map(|of| previous_offset(group, of)).collect();
+        found.push(OtherTopic { name, is_abandoned, offsets });
     }
     Ok(found)
+}
+
+fn previous_offset(group: &str, of: &PartitionBounds) -> Option<PreviousOffset> {
+    let offset = of.committed.filter(|offset| *offset > of.first)?;
+    Some(PreviousOffset { group: group.to_owned(), topic: of.topic.clone(), partition: of.partition, offset })
 }
 
 /// Whether a retry topic without offsets is this group's. Other consumers of the original topic give theirs the same name.

@@ -1,33 +1,12 @@
 //! What `malote consumer` and a starting consumer need from a transport.
 
+use super::PreviousConsumer;
 use crate::{
     delivery::positions::PartitionBounds,
     event::RawRecord,
     port::{BoxFuture, TransportError},
 };
 use std::{ops::Range, time::SystemTime};
-
-/// What another program in a service's consumer group has done, and the service does not continue.
-#[derive(Debug, Default)]
-pub struct PreviousConsumer {
-    /// The topics that only it reads.
-    pub other_topics: Vec<OtherTopic>,
-    /// The service's topics whose records it has merged by their timestamps, as Kafka Streams does. Empty unless they are several.
-    pub merged_topics: Vec<String>,
-    /// The topics that hold its state, which goes stale while it is replaced.
-    pub state_topics: Vec<String>,
-    /// Whether its offsets seem to be those of the last handled records, and not of the next ones.
-    pub may_commit_last_handled: bool,
-}
-
-/// A topic that only a group's previous consumer reads.
-#[derive(Debug)]
-pub struct OtherTopic {
-    /// Its name.
-    pub name: String,
-    /// Whether records follow the group's offsets, and no member of the group reads them.
-    pub is_abandoned: bool,
-}
 
 /// Reads offsets and records, and administers consumer groups without joining them.
 pub trait GroupAdmin: Send + Sync {

@@ -5,13 +5,15 @@ mod checkpoint;
 mod group;
 mod log_state;
 mod placement;
+mod previous_consumer;
 mod receipts;
 
-pub use admin::{GroupAdmin, OtherTopic, PreviousConsumer};
+pub use admin::GroupAdmin;
 pub use checkpoint::{Producer, is_behind_checkpoint, rewind};
 pub use group::{MemberStatus, Membership, PartitionControl, PartitionOwner, Tracked};
 pub use log_state::LogState;
 pub use placement::{Placements, StoredPlacement, StoredPlacements};
+pub use previous_consumer::{OtherTopic, PreviousConsumer, PreviousOffset};
 pub use receipts::{LostAppend, Receipt, ReceiptIssuer, ReceiptStore};
 
 use crate::{

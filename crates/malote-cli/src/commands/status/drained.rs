@@ -1,6 +1,9 @@
 //! `malote status --drained`: the work that would be lost if another program replaced a service.
 
-use super::overtakers::{self, Successor};
+use super::{
+    lost_offsets,
+    overtakers::{self, Successor},
+};
 use crate::{
     connect::database::DatabaseArgs,
     output::{CommandError, Exit, say},
@@ -23,13 +26,17 @@ pub(super) async fn report(
     let mut is_unknown = !snapshot.unreachable.is_empty();
     for service in &snapshot.services {
         let (name, mut work) = (&service.name, unfinished(service));
-        let mut overtaken = BTreeSet::new();
+        // with --store, the service's name need not be its consumer's
+        let consumers = BTreeSet::from_iter(service.status.consumers.iter().map(|of| &of.name).chain([name]));
+        let (mut overtaken, mut lost) = (BTreeSet::new(), Vec::new());
         for (_, url) in database.services().await?.into_iter().filter(|(other, _)| other == name) {
             let (store, _) = url.open().await.map_err(|error| CommandError::new(name, error))?;
-            let topics = overtakers::topics(service, store.inspect(), transport, successor).await;
+            let topics = overtakers::topics(&consumers, store.inspect(), transport, successor).await;
+            let offsets = lost_offsets::find(&consumers, store.inspect(), transport).await;
             let placements = say_placements(name, store.inspect()).await;
             store.close().await;
             overtaken.extend(topics?);
+            lost.extend(offsets?);
             placements.map_err(|error| CommandError::new(name, chain(&error)))?;
         }
         for topic in overtaken {
@@ -38,17 +45,23 @@ pub(super) async fn report(
                  catches up first"
             ));
         }
+        if !lost.is_empty() {
+            work.push(format!(
+                "{} of topics that only the previous consumer reads, whose records it would repeat",
+                count(lost.len() as u64, "expired offset")
+            ));
+        }
         if !work.is_empty() {
             has_work = true;
             say(&format!("malote: {name} is not drained: {}", work.join(", ")));
+            lost.iter().for_each(|offset| say(&format!("malote: restore it: {}", lost_offsets::repair(offset))));
         } else if !service.knows_pending() || !service.knows(Part::Incidents) {
             is_unknown = true;
             say(&format!("malote: unknown whether {name} has unsent events; see its findings"));
         } else {
             say(&format!("malote: {name} is drained"));
             say(
-                "malote: the next consumer must start at the consumer group's offsets, and not at any that it has stored itself. \
-                 Kafka may have expired those of the topics that only it reads, such as retry topics, so restore them first",
+                "malote: the next consumer must start at the consumer group's offsets, and not at any that it has stored itself",
             );
         }
     }

@@ -2,6 +2,7 @@
 
 mod drained;
 mod findings;
+mod lost_offsets;
 mod overtakers;
 mod tables;
 
@@ -67,7 +68,8 @@ pub struct Args {
     ///
     /// Unfinished are unsent events, scheduled and parked messages, dead letters, and sagas that have not ended. Messages on the
     /// transport do not count, because the next consumer receives them. The exception is a handled record that is beyond
-    /// the consumer group's offset, because the next consumer would repeat it.
+    /// the consumer group's offset, because the next consumer would repeat it. After a takeover, the check also fails if
+    /// Kafka has expired an offset of a topic that only the previous consumer reads.
     #[arg(long, conflicts_with = "check")]
     drained: bool,
     /// With --drained: the next consumer skips each record whose ID the service has handled

@@ -11,7 +11,6 @@ use malote_core::{
     inbox::Arrival,
     internal::{
         InternalStore,
-        diagnosis::ServiceSnapshot,
         formats::{Mapped, stored_formats},
         positions::GroupAdmin,
     },
@@ -31,15 +30,13 @@ pub(super) struct Successor {
     pub deduplicates: bool,
 }
 
-/// The service's topics that have such records.
+/// The consumers' topics that have such records.
 pub(super) async fn topics(
-    service: &ServiceSnapshot,
+    consumers: &BTreeSet<&String>,
     store: &dyn Inspect,
     transport: Option<&str>,
     successor: Successor,
 ) -> Result<BTreeSet<String>, CommandError> {
-    // with --store, the service's name need not be its consumer's
-    let consumers = BTreeSet::from_iter(service.status.consumers.iter().map(|of| &of.name).chain([&service.name]));
     match try_join_all(consumers.iter().map(|consumer| check(consumer, store, transport, successor))).await {
         Ok(found) => Ok(found.into_iter().flatten().collect()),
         Err(error) => Err(CommandError::new("looking for handled records beyond the group's offsets", chain(&*error))),

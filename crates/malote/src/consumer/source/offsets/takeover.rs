@@ -7,7 +7,7 @@ use malote_core::{
         GroupOffset, Incident, IncidentKind, InternalStore,
         operator::Operator,
         pattern,
-        positions::{PreviousConsumer, StartPosition},
+        positions::{PreviousConsumer, PreviousOffset, StartPosition},
     },
 };
 use std::ops::ControlFlow;
@@ -24,7 +24,9 @@ impl<S: ServiceStore> Consumer<S> {
         // after a return, the other program has gone on from this service's offset
         let new = inherited.iter().filter(|(start, row, _)| row.is_none_or(|row| row.offset <= start.offset));
         self.lift_starts(store, &Vec::from_iter(new.map(|(.., state)| state.assigned.topic.as_str()))).await?;
-        self.report_previous_consumer(store).await
+        let previous = self.previous_consumer().await;
+        self.save_previous_offsets(&previous).await?;
+        self.report_previous_consumer(store, &previous).await
     }
 
     /// Like Kafka's `auto.offset.reset=latest`, the start position "now" gives way to the group's offsets. It would otherwise skip the
@@ -43,18 +45,39 @@ impl<S: ServiceStore> Consumer<S> {
         self.load_starts().await
     }
 
-    async fn report_previous_consumer(&self, store: &dyn InternalStore) -> ControlFlow<()> {
+    async fn previous_consumer(&self) -> PreviousConsumer {
         let service = &*self.service.name;
-        let Some(admin) = self.service.transport.groups() else { return ControlFlow::Continue(()) };
-        let previous =
-            admin.previous_consumer(service, &self.service.topology().topics()).await.unwrap_or_else(|error| {
-                tracing::warn!(
-                    service,
-                    "cannot tell what the group's previous consumer has left unfinished: {}",
-                    chain(&error)
-                );
-                PreviousConsumer::default()
-            });
+        let Some(admin) = self.service.transport.groups() else { return PreviousConsumer::default() };
+        admin.previous_consumer(service, &self.service.topology().topics()).await.unwrap_or_else(|error| {
+            tracing::warn!(
+                service,
+                "cannot tell what the group's previous consumer has left unfinished: {}",
+                chain(&error)
+            );
+            PreviousConsumer::default()
+        })
+    }
+
+    /// `malote status --drained` compares them with Kafka's before a return.
+    async fn save_previous_offsets(&self, previous: &PreviousConsumer) -> ControlFlow<()> {
+        let service = &*self.service.name;
+        for topic in &previous.other_topics {
+            let prefix = PreviousOffset::prefix_of_topic(service, &topic.name);
+            let settings = Vec::from_iter(topic.offsets.iter().map(|offset| offset.setting(service)));
+            // the offsets of an earlier takeover stay if Kafka has expired them since
+            if !settings.is_empty() {
+                self.retry_statement(|| Box::pin(self.service.store.keep_settings(&prefix, &settings))).await?;
+            }
+        }
+        ControlFlow::Continue(())
+    }
+
+    async fn report_previous_consumer(
+        &self,
+        store: &dyn InternalStore,
+        previous: &PreviousConsumer,
+    ) -> ControlFlow<()> {
+        let service = &*self.service.name;
         let mut incidents = Vec::new();
         for topic in previous.other_topics.iter().filter(|topic| topic.is_abandoned) {
             let detail = "the previous consumer has left a backlog on a topic that this service does not consume";
