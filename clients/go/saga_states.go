@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"maps"
+	"slices"
 	"strconv"
 
 	"malote.invalid/malote/internal/payload"
@@ -14,7 +16,7 @@ func (s *Service[Tx]) withSagaStates(declaration []byte) []byte {
 	states := map[string]object{}
 	for name, definitions := range s.definitions {
 		for _, definition := range definitions {
-			if schema := definition.nestedSchema(); schema != nil {
+			if schema := definition.description(); len(schema) > 0 {
 				if states[name] == nil {
 					states[name] = object{}
 				}
@@ -29,8 +31,27 @@ func (s *Service[Tx]) withSagaStates(declaration []byte) []byte {
 	return fmt.Appendf(nil, "%s,\n  \"saga_states\": %s\n}\n", bytes.TrimSuffix(declaration, []byte("\n}\n")), member)
 }
 
+// description is the version's entry in saga_states: the state's schema, and the undos that are not empty, which the
+// document does not tell.
+func (b *sagaBuilder) description() object {
+	schema := object{}
+	maps.Copy(schema, b.nestedSchema())
+	undos, hasUndo := []string{}, false
+	for _, kind := range slices.Sorted(maps.Keys(b.functions)) {
+		f := b.functions[kind]
+		hasUndo = hasUndo || f.isUndo()
+		if f.isUndo() && !f.isEmpty && f.renamed == "" {
+			undos = append(undos, kind)
+		}
+	}
+	if hasUndo {
+		schema["x-malote-undos"] = undos
+	}
+	return schema
+}
+
 // nestedSchema is nil if the state has no nested fields to compare.
-func (b *sagaBuilder) nestedSchema() any {
+func (b *sagaBuilder) nestedSchema() map[string]any {
 	state, _ := payload.For(b.stateType) // fieldsOf has checked it
 	if len(b.functions) == 0 || !state.HasNestedFields() {
 		return nil

@@ -28,7 +28,7 @@ type treeState struct {
 
 func addState[S any](s *Service[any], version int) {
 	step := Func(func(context.Context, any, S) (None, error) { return None{}, nil })
-	AddSaga(s, Saga[S]{Name: "cart", Version: version, Key: "id", Steps: []Step{Send{Name: "pay", Command: step}}})
+	AddSaga(s, Saga[S]{Name: "cart", Version: version, Key: "id", Steps: []Step{Send{Name: "pay", Command: step, NothingToUndo: true}}})
 }
 
 // statesOf also checks that the header changes nothing else.
@@ -71,6 +71,19 @@ func TestEachVersionDescribesItsNestedState(t *testing.T) {
 		`"unit_price":{"format":"int64","type":"integer"}},"required":["unit_price"],"type":"object"},"type":"array"}`) +
 		`,"2":` + within(`{"additionalProperties":{"properties":{"At":{"format":"date-time","type":"string"}},"required":["At"],"type":["object","null"]},"type":"object"}`) +
 		`,"3":{"$defs":{"type0":{` + tree + `}},` + tree + `}}}`
+	if got, _ := json.Marshal(statesOf(t, s)); string(got) != want {
+		t.Fatalf("got  %s\nwant %s", got, want)
+	}
+}
+
+func TestEachVersionListsItsRealUndos(t *testing.T) {
+	s := New[any]("shop", nil, InsecureSkipVerify())
+	step := Func(func(context.Context, any, stateWith[int]) (None, error) { return None{}, nil })
+	for version, undo := range [][]Undo{nil, {{Command: step}}} {
+		steps := []Step{Send{Name: "pay", Command: step, Undo: undo}, Send{Name: "ship", Command: step}}
+		AddSaga(s, Saga[stateWith[int]]{Name: "cart", Version: version + 1, Key: "id", Steps: steps})
+	}
+	const want = `{"cart":{"1":{"x-malote-undos":[]},"2":{"x-malote-undos":["cart.pay.undo"]}}}`
 	if got, _ := json.Marshal(statesOf(t, s)); string(got) != want {
 		t.Fatalf("got  %s\nwant %s", got, want)
 	}

@@ -63,6 +63,16 @@ def test_a_flat_state_or_a_saga_without_functions_is_not_described() -> None:
     assert states_of(service) is None
 
 
+def test_each_version_lists_its_real_undos() -> None:
+    state, service = holding(int), service_with()
+
+    def pay(state: Any, tx: Any) -> None: ...
+
+    service.saga(Saga("cart", 1, state, key="id").step(pay))
+    service.saga(Saga("cart", 2, state, key="id").step(pay, undo=pay).step(pay, name="ship"))
+    assert states_of(service) == {"cart": {"1": {"x-malote-undos": []}, "2": {"x-malote-undos": ["cart.pay.undo"]}}}
+
+
 def test_each_version_describes_its_own_type() -> None:
     class Cost(BaseModel):
         cost: int

@@ -104,7 +104,7 @@ export class Registry<Route extends Subscription> {
   /** The documents as text, which keeps their integers exact. */
   readonly sagas = new Map<string, string>();
   readonly #versions = new Versions<Route>();
-  readonly #definitions = new Map<string, Pick<Saga<never, unknown>, "name" | "version" | "nestedSchema">>();
+  readonly #definitions = new Map<string, Pick<Saga<never, unknown>, "name" | "version" | "nestedSchema" | "realUndos">>();
   #json: Buffer | undefined;
   /** The member `saga_states` as text, which is empty if there is none. */
   #states: string | undefined;
@@ -197,8 +197,9 @@ export class Registry<Route extends Subscription> {
   #describeStates(): string {
     const states = new Map<string, Record<number, JsonSchema>>();
     for (const saga of sorted(this.#definitions)) {
-      // A saga from an older copy of the package lacks this method.
-      const schema = saga.nestedSchema?.();
+      // A saga from an older copy of the package lacks these methods.
+      const [nested, undos] = [saga.nestedSchema?.(), saga.realUndos?.()];
+      const schema = undos ? { ...nested, "x-malote-undos": undos } : nested;
       if (schema) states.set(saga.name, { ...states.get(saga.name), [saga.version]: schema });
     }
     return states.size > 0 ? `,"saga_states":${stringify(Object.fromEntries(states))}` : "";

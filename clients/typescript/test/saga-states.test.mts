@@ -38,6 +38,16 @@ test("a flat state, or a saga without functions, is not described", async () => 
   assert.equal(await statesOf(service), undefined);
 });
 
+test("each version lists its real undos", async () => {
+  const service = newService();
+  const saga = (version: number) => new Saga("cart", version, stateWith(z.int()), { key: "id" });
+  service.saga(saga(1).step("pay", done));
+  service.saga(saga(2).step("pay", done, { undo: done }).step("ship", done));
+  assert.deepEqual(await statesOf(service), {
+    cart: { 1: { "x-malote-undos": [] }, 2: { "x-malote-undos": ["cart.pay.undo"] } },
+  });
+});
+
 test("each version describes its own type, under the stored names", async () => {
   const renamed = z.object({ unit_price: z.int() }).transform((line) => ({ price: line.unit_price }));
   const versions = await versionsOf(

@@ -309,7 +309,14 @@ export class Saga<Input, State, Tx = never> extends Group<State, Tx> {
     return stringify(document, 2);
   }
 
-  /** @internal Its entry in `saga_states`, if any. */
+  /** @internal The types of its undos that are not empty, which the document does not tell. Undefined if it has no undo of either kind. */
+  realUndos(): string[] | undefined {
+    const undos = [...this.functions.entries].filter(([, { route }]) => route.step?.isUndo);
+    const real = undos.filter(([, { route }]) => !route.step?.isEmpty).map(([type]) => type);
+    return undos.length > 0 ? real.sort() : undefined;
+  }
+
+  /** @internal Its schema in `saga_states`, if any. */
   nestedSchema(): JsonSchema | undefined {
     return this.functions.entries.size > 0 ? nestedSchema(this.state, this.#jsonSchema) : undefined;
   }

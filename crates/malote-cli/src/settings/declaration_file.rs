@@ -17,6 +17,7 @@ use std::{
 
 /// The key of a saga's nested fields in a comparison. Earlier files and libraries lack them, which is no change.
 const NESTED: &str = "nested fields";
+const UNDOS: &str = "undos";
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -79,11 +80,21 @@ impl Declared {
             let entry = |of: &document::Document| {
                 let (label, nested) = (sagas::label(of), of.members().paths().collect::<Vec<_>>().join(" "));
                 let nested = Some(nested).filter(|paths| !paths.is_empty());
-                json!({ "type": label, "document": of.comparable(), "options": of.options(), NESTED: nested })
+                let undos = of.real_undos().map(|types| json!(types).to_string());
+                json!({ "type": label, "document": of.comparable(), "options": of.options(), NESTED: nested, UNDOS: undos })
             };
             json["sagas"] = sagas.iter().map(entry).collect();
         }
         Ok(Self { json, consumes, emits, answers, sagas, ..self.clone() })
+    }
+
+    /// Whether it has nested fields or real undos of a saga that the other lacks, as after an upgrade of the library.
+    pub fn describes_more_than(&self, other: &Self) -> bool {
+        self.sagas.iter().any(|own| {
+            let Some(other) = other.sagas.iter().find(|other| *other == own) else { return false };
+            (!own.members().is_empty() && other.members().is_empty())
+                || (own.real_undos().is_some() && own.real_undos() != other.real_undos())
+        })
     }
 }
 
@@ -100,9 +111,9 @@ enum Kind {
 }
 
 impl Change {
-    /// A sidecar uses no schemas.
+    /// A sidecar uses no schemas, and a version's undos matter only once a higher version follows it.
     pub fn affects_sidecar(&self) -> bool {
-        !matches!(&self.kind, Kind::Keys(keys) if keys.iter().all(|key| key == "schema"))
+        !matches!(&self.kind, Kind::Keys(keys) if keys.iter().all(|key| key == "schema" || key == UNDOS))
     }
 }
 
@@ -125,7 +136,10 @@ pub fn changes(old: &Value, new: &Value) -> Vec<Change> {
             (_, None) => Kind::Removed,
             (Some(old), Some(new)) => {
                 let keys = BTreeSet::from_iter(old.keys().chain(new.keys())).into_iter();
-                let keys = keys.filter(|key| *key != NESTED || (old.contains_key(NESTED) && new.contains_key(NESTED)));
+                // a file from an earlier release lacks these
+                let is_unknown =
+                    |key: &str| [NESTED, UNDOS].contains(&key) && !(old.contains_key(key) && new.contains_key(key));
+                let keys = keys.filter(|key| !is_unknown(key));
                 let keys = Vec::from_iter(keys.filter(|key| old.get(*key) != new.get(*key)).cloned());
                 Kind::Keys(Some(keys).filter(|keys| !keys.is_empty())?)
             }

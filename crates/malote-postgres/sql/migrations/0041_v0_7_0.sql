@@ -40,6 +40,7 @@ CREATE TABLE malote.missed_type (
     PRIMARY KEY (consumer, topic, type)
 ) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
 ALTER TABLE malote.saga ADD COLUMN seeds_children boolean;
+ALTER TABLE malote.saga_document ADD COLUMN real_undos jsonb;
 ALTER TABLE malote.saga_signal ADD COLUMN digest text, ADD COLUMN envelope uuid;
 DROP FUNCTION malote.claim_wait(malote.saga, text), malote.send_to_saga(text, malote.saga, json);
 

@@ -8,7 +8,7 @@ use malote_core::{
     saga::Status,
 };
 use sqlx::{FromRow, PgConnection, postgres::PgRow};
-use std::time::SystemTime;
+use std::{collections::BTreeSet, time::SystemTime};
 
 /// A row of `list_saga_documents`.
 struct StoredDocument {
@@ -19,6 +19,7 @@ struct StoredDocument {
     topics: String,
     is_unguarded: bool,
     state_schema: String,
+    real_undos: String,
 }
 
 impl StoredDocument {
@@ -26,7 +27,8 @@ impl StoredDocument {
         let topics = serde_json::from_str(&self.topics).map_err(|error| error.to_string())?;
         let schema = serde_json::from_str(&self.state_schema).map_err(|error| error.to_string())?;
         let document = Document::parse(&self.text)?.with_default_topics(topics).with_state_schema(schema);
-        Ok(document.stored_unguarded(self.is_unguarded))
+        let undos = serde_json::from_str(&self.real_undos).map_err(|error| error.to_string())?;
+        Ok(document.with_real_undos(undos).stored_unguarded(self.is_unguarded))
     }
 }
 
@@ -132,6 +134,13 @@ impl Postgres {
             if has_own_types && stored.members().is_empty() && !document.members().is_empty() {
                 self.save_state_schema(tx, document).await?;
             }
+            // the version's sagas may need an undo that this release has removed, so the stored ones stay
+            if let Some(declared) = document.real_undos()
+                && !stored.real_undos().is_some_and(|stored| stored.is_superset(declared))
+            {
+                let all = declared.iter().chain(stored.real_undos().into_iter().flatten()).cloned().collect();
+                self.save_real_undos(tx, document, Some(&all)).await?;
+            }
             return Ok(Ok(()));
         }
         if let Some(key) = document.recent_key()
@@ -152,6 +161,7 @@ impl Postgres {
         let insert = insert.bind(service).bind(document.key()).bind(text);
         let insert = insert.bind(replaces && stored.is_some()).bind(Status::names(false));
         if insert.execute(&mut *tx).await?.rows_affected() == 1 {
+            self.save_real_undos(tx, document, document.real_undos()).await?;
             return self.save_state_schema(tx, document).await.map(Ok);
         }
         let why = match (stored, replaces) {
@@ -164,6 +174,16 @@ impl Postgres {
         Ok(Err(format!("{why}{member}; give it a new version, such as {next}")))
     }
 
+    async fn save_real_undos(
+        &self,
+        tx: &mut PgConnection,
+        of: &Document,
+        types: Option<&BTreeSet<String>>,
+    ) -> Result<(), sqlx::Error> {
+        let save = self.inner.sql.save_saga_undos.query().bind(of.name()).bind(i64::from(of.version()));
+        save.bind(types.map(|types| serde_json::json!(types).to_string())).execute(tx).await.map(drop)
+    }
+
     async fn save_state_schema(&self, tx: &mut PgConnection, of: &Document) -> Result<(), sqlx::Error> {
         let save = self.inner.sql.save_saga_state_schema.query().bind(of.name()).bind(i64::from(of.version()));
         save.bind((!of.members().is_empty()).then(|| of.state_schema().to_string())).execute(tx).await.map(drop)
@@ -171,9 +191,9 @@ impl Postgres {
 }
 
 fn decode(rows: Vec<PgRow>) -> Result<Vec<StoredDocument>, sqlx::Error> {
-    let rows = rows.iter().map(<(String, i64, String, String, String, bool, String)>::from_row);
+    let rows = rows.iter().map(<(String, i64, String, String, String, bool, String, String)>::from_row);
     rows.map(|row| {
-        row.map(|(name, version, service, text, topics, is_unguarded, state_schema)| StoredDocument {
+        row.map(|(name, version, service, text, topics, is_unguarded, state_schema, real_undos)| StoredDocument {
             name,
             version,
             service,
@@ -181,6 +201,7 @@ fn decode(rows: Vec<PgRow>) -> Result<Vec<StoredDocument>, sqlx::Error> {
             topics,
             is_unguarded,
             state_schema,
+            real_undos,
         })
     })
     .collect()

@@ -371,6 +371,7 @@ statements!(Statements in STORE:
     save_replay_limit,
     save_saga,
     save_saga_state_schema,
+    save_saga_undos,
     save_saga_topics,
     save_settings,
     save_traffic,

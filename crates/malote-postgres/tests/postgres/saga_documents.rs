@@ -157,6 +157,21 @@ async fn the_database_and_the_sidecar_agree_on_nested_fields() {
 }
 
 #[tokio::test]
+async fn a_version_keeps_each_real_undo_that_a_release_has_had() {
+    let Some((store, _)) = with_job().await else { return };
+    assert_eq!(store.saga_documents("shop").await.unwrap()[0].real_undos(), None);
+    for (declared, stored) in [
+        (json!([]), json!([])),
+        (json!(["a"]), json!(["a"])),
+        (Value::Null, json!(["a"])),
+        (json!(["b"]), json!(["a", "b"])),
+    ] {
+        store.store_saga_documents("shop", &[with_schema(1, &json!({"x-malote-undos": declared}))]).await.unwrap();
+        assert_eq!(json!(store.saga_documents("shop").await.unwrap()[0].real_undos()), stored);
+    }
+}
+
+#[tokio::test]
 async fn a_start_compares_the_nested_fields_also_after_a_rollback() {
     let Some((store, mut db)) = with_job().await else { return };
     let schema = |name: &str| json!({"properties": {"tags": {"properties": {name: {}}}}});

@@ -11,6 +11,7 @@ from pydantic import BaseModel
 from .._sets import StableSchema, _children
 from ._builder import Saga
 from ._fields import _EMPTY, _resolve
+from ._functions import do_nothing
 
 _Json = dict[str, Any]
 _GENERATED = "x-malote-generated"
@@ -21,9 +22,15 @@ _BY_NAME = ("properties", "patternProperties", "$defs")
 def saga_states(sagas: Iterable[Saga[Any]]) -> dict[str, dict[str, _Json]]:
     states: dict[str, dict[str, _Json]] = {}
     for saga in sagas:
-        if schema := state_schema(saga):
+        if schema := (state_schema(saga) or {}) | _real_undos(saga):
             states.setdefault(saga.name, {})[str(saga.version)] = schema
     return states
+
+
+def _real_undos(saga: Saga[Any]) -> _Json:
+    """A document does not tell them from the empty ones."""
+    undos = [function for function in saga._messages.functions.values() if function._is_undo]
+    return {"x-malote-undos": sorted(undo.type for undo in undos if undo.run is not do_nothing)} if undos else {}
 
 
 def state_schema(saga: Saga[Any]) -> _Json | None:

@@ -231,8 +231,8 @@ impl<'a> Container<'a> {
                 );
                 return Err(CommandError::new(path.display(), why));
             }
-            // a file that an earlier release has written lacks the nested fields, which the next version is compared with
-            if served.json.get("saga_states").is_some() && sidecar.delivery.source.json.get("saga_states").is_none() {
+            // a file that an earlier release has written lacks the nested fields and undos, which the next version is compared with
+            if served.describes_more_than(&sidecar.delivery.source) {
                 self.with_store(async |store| Ok(store.store_saga_documents(name, &served.sagas).await?)).await?;
             }
         }

@@ -25,7 +25,7 @@ pub struct Comparison {
     /// Short phrases; none if the file is current.
     pub changes: Vec<String>,
     text: String,
-    /// Whether only the application has its sagas' nested fields, as after an upgrade of its library.
+    /// Whether only the application has its sagas' nested fields or real undos, as after an upgrade of its library.
     lacks_states: bool,
 }
 
@@ -41,9 +41,8 @@ impl Comparison {
     /// `text` is the response that `live` was read from.
     pub fn new(settings: &Settings, live: &Declared, text: &str) -> Result<Self, CommandError> {
         let (own, file) = (settings.declared(&live.name), file_of(settings, &live.name)?);
-        let (stored, has_states) =
-            (own.read_declaration(&Current), |of: &Declared| of.json.get("saga_states").is_some());
-        let lacks_states = has_states(live) && !stored.iter().flatten().any(has_states);
+        let stored = own.read_declaration(&Current);
+        let lacks_states = stored.iter().flatten().any(|stored| live.describes_more_than(stored));
         let changes = match stored {
             Ok(Some(stored)) => changes(&stored.json, &live.json).iter().map(ToString::to_string).collect(),
             _ if file.exists() => vec!["the file was invalid".to_owned()],

@@ -24,6 +24,8 @@ pub(crate) struct Asked<'a> {
     pub element: Option<&'a str>,
     /// The payload of the command, unless the reply is a signal or an operator's.
     pub payload: Option<&'a str>,
+    /// For an undo that had failed, the steps whose undos were to follow it, and have ended before it.
+    pub overtakers: &'a [String],
 }
 
 /// A decoded answer.

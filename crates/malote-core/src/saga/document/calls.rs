@@ -11,7 +11,7 @@
 //! state to a command, or from a reply to the state.
 
 use super::{
-    model::{Action, End, Model, Request, Step},
+    model::{Action, End, EndEvent, Model, Request, Step},
     path::{Path, Root},
     value::{Mapping, split_target},
 };
@@ -80,9 +80,8 @@ impl Model {
 
     /// Whether a step of this stage or a later one reads a field, or an event at the saga's end does.
     pub fn is_read_from(&self, first_stage: usize, field: &str) -> bool {
-        let mut at_end = self.on_end.values().flat_map(|event| event.fields.paths());
         self.placed_steps().any(|(stage, step)| stage >= first_stage && step.reads(field))
-            || at_end.any(|path| path.field() == Some(field))
+            || self.on_end.values().any(|event| event.reads(field))
     }
 
     /// Whether nothing is undone once this stage has succeeded: it is or follows a pivot that not even an operator can undo.
@@ -236,11 +235,20 @@ impl Step {
 
     /// Whether it or a compensation uses a field, in a mapping, a condition or `each`.
     pub fn reads(&self, field: &str) -> bool {
-        let in_mappings = self.requests().flat_map(Request::paths);
+        self.requests().flat_map(Request::paths).any(|path| path.field() == Some(field)) || self.tests(field)
+    }
+
+    /// Whether a field decides if it or a compensation runs, or which parts it has.
+    pub fn tests(&self, field: &str) -> bool {
         let undo_comparisons = self.undo.iter().flat_map(|undo| &undo.when).flat_map(|when| when.comparisons());
-        let in_undo_conditions = undo_comparisons.flat_map(|comparison| comparison.paths());
-        let fields = in_mappings.chain(in_undo_conditions).filter_map(Path::field);
-        fields.chain(self.entry_reads()).any(|read| read == field)
+        let in_undo_conditions = undo_comparisons.flat_map(|comparison| comparison.paths()).filter_map(Path::field);
+        in_undo_conditions.chain(self.entry_reads()).any(|read| read == field)
+    }
+}
+
+impl EndEvent {
+    pub fn reads(&self, field: &str) -> bool {
+        self.fields.paths().iter().any(|path| path.field() == Some(field))
     }
 }
 

@@ -13,7 +13,7 @@ use super::{
     calls::Placed,
     functions::CALLED_OFF,
     json::{self, Json},
-    lost_updates::{Inputs, keep_concurrent_updates},
+    lost_updates::{Inputs, keep_concurrent_updates, keep_later_updates},
     model::{Action, End, Model, Request, Step},
     parts::Each,
     path::{Root, Scope},
@@ -131,7 +131,9 @@ fn exchange(document: &Document, step: &Step, request: &Request, policy: Option<
     let each = step.each.clone();
     let may_overwrite_updates = step.is_function() && model.is_concurrent(step);
     let conflicts = Conflicts::of(&model, step, request);
-    let evaluator = Arc::new(Evaluator { model, request: request.clone(), each, may_overwrite_updates, conflicts });
+    let is_function = step.is_function();
+    let evaluator =
+        Arc::new(Evaluator { model, request: request.clone(), each, is_function, may_overwrite_updates, conflicts });
     let shared = Arc::clone(&evaluator);
     let apply_reply = move |state: &mut State, asked: Asked<'_>, answer: Answered, payload: &[u8]| {
         shared.apply(state, asked, answer, payload)
@@ -158,6 +160,7 @@ struct Evaluator {
     model: Arc<Model>,
     request: Request,
     each: Option<Each>,
+    is_function: bool,
     /// Whether it is a function that runs beside others, whose updates it could overwrite.
     may_overwrite_updates: bool,
     conflicts: Conflicts,
@@ -202,13 +205,17 @@ impl Evaluator {
         let mut values = update.evaluate(Scope { state, reply: Some(&*reply), part: part.as_deref(), part_name })?;
         // A function computes its result from the input that it was `sent`. If another one has changed those fields
         // since, storing the result could lose that change.
-        if self.may_overwrite_updates
+        let is_overtaken = self.is_function && !asked.overtakers.is_empty();
+        if (self.may_overwrite_updates || is_overtaken)
             && !values.is_empty()
             && let Some(sent) = asked.payload
         {
             let part = self.part(&self.request.fields, state, asked)?;
             let scope = Scope { state, reply: None, part: part.as_deref(), part_name };
             let inputs = Inputs::new(&self.request.fields, sent, scope);
+            let overtakers = Vec::from_iter(asked.overtakers.iter().filter_map(|name| self.model.find(name)));
+            let is_set_later = |field: &str| overtakers.iter().any(|(_, step)| step.undo_writes(field));
+            keep_later_updates(&inputs, is_set_later, &values)?;
             keep_concurrent_updates(&inputs, &mut values)?;
             let is_called_for = self.request.when.as_ref().is_none_or(|when| when.holds(state) != Ok(false));
             self.conflicts.check(&inputs, is_called_for, &values)?;

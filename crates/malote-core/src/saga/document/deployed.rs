@@ -193,6 +193,9 @@ impl Deployed {
         if pair.has_other_entry() || pair.lacks_result() {
             return false;
         }
+        if pair.has_other_undo() {
+            return false;
+        }
         // the fields that it reads or changes must have the same members in both versions
         let used_fields = BTreeSet::from_iter(call.reads().into_iter().chain(call.changes()));
         let added = document.members.missing_in(&today.members);
@@ -268,7 +271,7 @@ impl Deployed {
 
     /// The function of another version that the client libraries run for a call: that of the highest version which has
     /// the call, under the same name or a new one. `None` if the saga's own version runs it, or no version has it.
-    fn substitute(&self, document: &Document, call: Call<'_>) -> Option<(&Document, Call<'_>)> {
+    pub(super) fn substitute(&self, document: &Document, call: Call<'_>) -> Option<(&Document, Call<'_>)> {
         if self.runs_own_functions(document) {
             return None;
         }

@@ -45,7 +45,36 @@ impl Deployed {
         }
         let renamed = signal_fields::renamed(document, today);
         warnings.extend(renamed.iter().map(|field| field.warning(today.version())));
+        warnings.extend(self.changed_undos(document));
         warnings.extend(self.uncompared_fields(document));
+        warnings
+    }
+
+    /// The undos that have become real or empty, which the documents do not show. A higher version's removal is a hazard.
+    fn changed_undos(&self, document: &Document) -> Vec<String> {
+        let declared = self.versions_of(document.name()).find(|declared| declared.version() == document.version());
+        let (mut warnings, mut unknown) = (Vec::new(), Vec::new());
+        for call in document.model.calls() {
+            let own = declared.map(|declared| (declared, call));
+            let Some((today, today_call)) = self.substitute(document, call).or(own) else { continue };
+            let (name, version) = (call.name(), today.version());
+            match (document.is_real_undo(call), today.is_real_undo(today_call)) {
+                (Some(false), Some(true)) if version > document.version() => {
+                    warnings.push(format!("they will run {name}, which version {version} has added"));
+                }
+                (Some(true), Some(false)) if version == document.version() => {
+                    warnings.push(format!("they will no longer run {name}; restore it, or raise the version"));
+                }
+                (None, Some(false)) if version > document.version() && declared.is_none() => unknown.push(name),
+                _ => {}
+            }
+        }
+        if !unknown.is_empty() {
+            warnings.push(format!(
+                "they will not run {}, which today's version lacks. Whether their own version had any is not stored",
+                unknown.join(" or ")
+            ));
+        }
         warnings
     }
 

@@ -37,8 +37,10 @@ pub(super) enum Cause {
     SharesAddedResult(String),
     /// The instance runs this step, but its version does not store the field from the step's result.
     ReadsDiscardedResult(String),
-    /// The instance's version does not store the function's result, which this later command or wait needs.
+    /// The instance's version does not store the function's result, which this later step or end event needs.
     ReturnsDiscardedResult(String),
+    /// The instance's version has a real undo, and the later one an empty undo.
+    RemovedUndo,
     /// The instance may leave out this step, which always runs in the later version.
     ReadsUncertainResult(String),
     /// The function would be called for the elements of another list, or only one version has a list. The field is
@@ -105,7 +107,7 @@ impl Hazard {
         }
         let upgrade = match self.cause {
             _ if has_ended => String::new(),
-            Cause::NoConstantDefault | Cause::Replaces(_) => String::new(),
+            Cause::NoConstantDefault | Cause::Replaces(_) | Cause::RemovedUndo => String::new(),
             _ => format!(
                 ", or run `malote saga upgrade --definition {saga:?} --version {from} --to {to}` for the sagas \
                  that it accepts"
@@ -113,6 +115,7 @@ impl Hazard {
         };
         let waived = match self.cause {
             Cause::UntestedCondition(_) => "the function is right without that test",
+            Cause::RemovedUndo => "its sagas need no undo either",
             _ => "the default is right for it",
         };
         format!("Keep version {from} with its own functions{upgrade}. If {waived}, add a waiver for `{}`", self.field)
@@ -133,8 +136,9 @@ impl fmt::Display for Hazard {
             Cause::ReadsDiscardedResult(step) => {
                 write!(f, "reads `{field}` from the step {step:?}, whose result this version discards")
             }
-            Cause::ReturnsDiscardedResult(step) => {
-                write!(f, "returns `{field}` for the step {step:?}, but this version discards it")
+            Cause::RemovedUndo => write!(f, "is removed, but this version needs it"),
+            Cause::ReturnsDiscardedResult(reader) => {
+                write!(f, "returns `{field}` for {reader}, but this version discards it")
             }
             Cause::ReadsUncertainResult(step) => {
                 write!(f, "reads `{field}` from the step {step:?}, which this version may leave out")

@@ -17,9 +17,11 @@ use super::{
     calls::{CONDITION_FIELD, Call, Placed, Renames, Role, are_same, is_decision},
     hazard::{Cause, Hazard},
     members::{Members, field_of},
-    model::{Model, Step},
+    model::{End, Model, Step},
     path::Path,
+    undos::UNDO_FIELD,
 };
+use crate::saga::Status;
 
 /// A call, with the version that it belongs to.
 #[derive(Clone, Copy)]
@@ -27,11 +29,13 @@ pub(super) struct Side<'d> {
     pub model: &'d Model,
     pub members: &'d Members,
     pub call: Call<'d>,
+    /// `None` if the call is no undo, or that is unknown.
+    pub is_real_undo: Option<bool>,
 }
 
 impl<'d> Side<'d> {
     pub fn new(document: &'d Document, call: Call<'d>) -> Self {
-        Self { model: &document.model, members: &document.members, call }
+        Self { model: &document.model, members: &document.members, call, is_real_undo: document.is_real_undo(call) }
     }
 
     /// The list for each of whose elements the function is called.
@@ -54,6 +58,7 @@ impl Pair<'_> {
         let mut hazards = Vec::new();
         hazards.extend(self.other_parts());
         hazards.extend(self.untested_condition());
+        hazards.extend(self.removed_undo());
         for field in self.new.call.reads() {
             let hazard = self
                 .missing_earlier_result(field)
@@ -141,6 +146,18 @@ impl Pair<'_> {
         let hazard = self.hazard(&format!("{CONDITION_FIELD}{}", new.name), Cause::UntestedCondition(compared));
         // only that function is stopped: an upgrade remains possible until it has run
         Some(Hazard { stopped_stages: 0, ..hazard })
+    }
+
+    /// An empty undo must not stand in for a real one.
+    fn removed_undo(&self) -> Option<Hazard> {
+        let step = self.old.call.step()?;
+        let is_removed = self.old.is_real_undo? && !self.new.is_real_undo?;
+        is_removed.then(|| self.hazard(&format!("{UNDO_FIELD}{}", step.name), Cause::RemovedUndo))
+    }
+
+    /// Whether one version has a real undo, and the other an empty one.
+    pub fn has_other_undo(&self) -> bool {
+        self.old.is_real_undo.zip(self.new.is_real_undo).is_some_and(|(old, new)| old != new)
     }
 
     /// Whether the function expects another *entry* into its step: the parts of another list, or a condition that the
@@ -248,7 +265,7 @@ impl Pair<'_> {
     /// A function's result must not count on a step that the old version lacks, nor be discarded before a step needs
     /// it.
     fn misused_result(&self, field: &str) -> Option<Hazard> {
-        let Role::Step((stage, _)) = self.new.call.role else { return None };
+        let Role::Step((stage, _)) = self.new.call.role else { return self.discarded_undo_result(field) };
         let Role::Step((old_stage, _)) = self.old.call.role else { return None };
         let is_added = |step: &Step| self.predecessor(step).is_none();
         let mut undos = self.new.model.calls().filter(|call| matches!(call.role, Role::Undo(_)));
@@ -262,10 +279,40 @@ impl Pair<'_> {
         if is_stored_by_old {
             return None;
         }
-        // only steps that are no functions count here, because a function that reads the field has its own hazard
-        let mut later_steps = self.new.model.placed_steps().filter(|(other_stage, _)| *other_stage > stage);
-        let (_, reader) = later_steps.find(|(_, step)| !step.is_function() && step.reads(field) && !is_added(step))?;
-        Some(self.hazard(field, Cause::ReturnsDiscardedResult(reader.name.clone())))
+        let reader = self.reader_in_document(stage + 1, field)?;
+        Some(self.hazard(field, Cause::ReturnsDiscardedResult(reader)))
+    }
+
+    /// The same for an undo, after which only the undos of earlier steps and the end read the state.
+    fn discarded_undo_result(&self, field: &str) -> Option<Hazard> {
+        if self.old.call.changes().any(|kept| kept == field) {
+            return None;
+        }
+        let event = self.end_event_that_reads(field, |end| end == End::Status(Status::Compensated))?;
+        Some(self.hazard(field, Cause::ReturnsDiscardedResult(event)))
+    }
+
+    /// Names a step or an end event that reads a field without a function's input. A function that reads it has its own hazard.
+    fn reader_in_document(&self, first_stage: usize, field: &str) -> Option<String> {
+        let needs_field = |step: &Step| {
+            let Some((_, old)) = self.predecessor(step) else { return false };
+            if step.is_function() { step.tests(field) && old.tests(field) } else { step.reads(field) }
+        };
+        let mut steps = self.new.model.placed_steps();
+        if let Some((_, step)) = steps.find(|(stage, step)| *stage >= first_stage && needs_field(step)) {
+            return Some(format!("the step {:?}", step.name));
+        }
+        self.end_event_that_reads(field, |end| end != End::Function)
+    }
+
+    /// Names an event at one of these ends that has the field in both versions.
+    fn end_event_that_reads(&self, field: &str, is_possible: impl Fn(End) -> bool) -> Option<String> {
+        let mut events = self.new.model.on_end.iter().filter(|(end, _)| is_possible(**end));
+        let (_, event) = events.find(|(end, event)| {
+            let old = self.old.model.on_end.get(end);
+            event.reads(field) && old.is_some_and(|old| old.reads(field))
+        })?;
+        Some(format!("the event {}", event.publish))
     }
 
     /// Stops the call, and the stages that lead up to it. For an undo, only the call is stopped.

@@ -9,7 +9,7 @@
 //!   text ─▶ node.rs ─▶ parse.rs ─▶ model.rs ─┬─▶ compile.rs ─▶ Saga<State>
 //!           positions                        ├─▶ check.rs, flow.rs: problems; warnings.rs
 //!                                            ├─▶ functions.rs, runs.rs: for the sidecar that runs them
-//!                                            ├─▶ calls.rs, members.rs: what corresponds in two versions
+//!                                            ├─▶ calls.rs, members.rs, undos.rs: what corresponds in two versions
 //!                                            ├─▶ deployed.rs, hazards.rs, differences.rs: old sagas, new functions
 //!                                            ├─▶ upgrade/, forecast.rs: for operators
 //!                                            └─▶ interface.rs, samples/: for `malote saga check`
@@ -50,6 +50,7 @@ mod state;
 #[cfg(test)]
 mod tests;
 mod time;
+mod undos;
 mod upgrade;
 mod value;
 mod warnings;
@@ -73,7 +74,7 @@ use condition::Condition;
 use model::{Model, Step};
 use node::Node;
 use std::{
-    collections::{BTreeMap, HashSet},
+    collections::{BTreeMap, BTreeSet, HashSet},
     sync::Arc,
 };
 
@@ -89,6 +90,7 @@ pub struct Document {
     options: Option<Options>,
     state_schema: Arc<serde_json::Value>,
     members: Arc<Members>,
+    real_undos: Option<Arc<BTreeSet<String>>>,
     /// Whether it was stored before release 0.6.0. Such releases did not check that a later version's functions are
     /// safe for this version's sagas.
     is_unguarded: bool,
@@ -117,7 +119,9 @@ impl Document {
                     let version = document.version();
                     let options = Some(Options::parse(members.get("saga_options"), name, version)?);
                     let schema = states[name][version.to_string()].clone();
-                    Ok(Self { options, ..document }.with_state_schema(schema))
+                    Ok(Self { options, ..document }
+                        .with_real_undos(undos::listed_in(&schema))
+                        .with_state_schema(schema))
                 })
             }
             // a declaration without sagas
@@ -138,6 +142,7 @@ impl Document {
             options: None,
             state_schema: Arc::default(),
             members: Arc::default(),
+            real_undos: None,
             is_unguarded: false,
             has_earlier_coordinator: false,
         })

@@ -18,7 +18,7 @@ use crate::{
         Answered, Decision, Direction, EntryKind, IgnoredReason, Input, Instance, OperationId, Reply, Saga, Status,
         StepState,
         coordinator::history::ignored_prefix,
-        definition::exchange::{DecodedReply, Exchange},
+        definition::exchange::{Asked, DecodedReply, Exchange},
         instance::reason::StepReason,
         protocol::functions::LONGEST_ATTEMPT,
         restore::Refusal,
@@ -104,7 +104,8 @@ impl<'a, S> Transition<'a, S> {
         let Some(exchange) = self.exchange(at, direction) else {
             return self.log_ignored(Some((at, direction)), IgnoredReason::NotAsked, &reply.kind);
         };
-        let asked = self.instance.legs[at].asked(direction);
+        let overtakers = if direction == Direction::Undo { self.overtakers(at) } else { Vec::new() };
+        let asked = Asked { overtakers: &overtakers, ..self.instance.legs[at].asked(direction) };
         match exchange.apply_reply(&mut self.instance.state, asked, &reply.kind, &reply.payload) {
             DecodedReply::Other => self.log_ignored(Some((at, direction)), IgnoredReason::NoAnswer, &reply.kind),
             DecodedReply::Unreadable(why) if exchange.fallible && self.needs_reply(at, direction) => {
@@ -114,6 +115,10 @@ impl<'a, S> Transition<'a, S> {
             DecodedReply::Unreadable(why) if self.awaits(at, direction) => {
                 self.log_leg(EntryKind::Unreadable, at, direction, Some(why.clone()));
                 self.on_reply_lost(at, direction, format!("the reply cannot be read: {why}"));
+            }
+            // its dead letter was redriven, so the reason of its failure is outdated
+            DecodedReply::Unreadable(why) if self.is_function(at) && !overtakers.is_empty() => {
+                self.fail_compensation(at, format!("the reply cannot be read: {why}"));
             }
             DecodedReply::Unreadable(_) => {
                 self.log_ignored(Some((at, direction)), IgnoredReason::Unreadable, &reply.kind)

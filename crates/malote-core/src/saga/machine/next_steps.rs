@@ -184,6 +184,23 @@ impl<S> Transition<'_, S> {
         }
     }
 
+    /// The steps whose compensations were to follow this leg's, and have ended before it, because it had failed.
+    pub fn overtakers(&self, at: LegIndex) -> Vec<String> {
+        let Some((stage, step)) = self.step(at) else { return Vec::new() };
+        let undone =
+            (0..self.instance.legs.len()).filter(|other| self.instance.legs[*other].state == StepState::Undone);
+        let mut names = Vec::new();
+        for other in undone {
+            let Some((other_stage, other_step)) = self.step(other) else { continue };
+            let is_earlier_part = other < at && other_step.name == step.name && self.is_loop(at);
+            if other_stage < stage || is_earlier_part {
+                names.push(other_step.name.clone());
+            }
+        }
+        names.dedup();
+        names
+    }
+
     pub fn undo(&mut self, at: LegIndex) {
         let request = self.request_mut(at, Direction::Undo);
         request.attempt = request.attempt.max(1);

@@ -522,6 +522,8 @@ CREATE TABLE malote.saga_document (
     is_guarded boolean,
     -- the JSON Schema of the state, which names the fields within its fields; NULL if it has none, or they are unknown
     state_schema text,
+    -- ["TYPE"]: the undos for which some release had a function. A library fills in empty ones for the others. NULL if unknown
+    real_undos jsonb,
     PRIMARY KEY (definition, version)
 ) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
 

@@ -4,6 +4,7 @@ mod parallel;
 mod parsing;
 mod problems;
 mod running;
+mod undos;
 mod versions;
 
 use super::Document;

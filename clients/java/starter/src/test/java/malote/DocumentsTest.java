@@ -221,13 +221,15 @@ class DocumentsTest {
   @Test
   void theDeclarationHasTheOptionsOfVersionsAndTheNestedFields() {
     malote.saga("cart", 2, Cart.class, "id").step("reserve", cart -> {}).renamedFrom("hold").build();
-    malote.saga("cart", 1, Cart.class, "id").ownFunctions().step("hold", cart -> {}).build();
+    malote.saga("cart", 1, Cart.class, "id").ownFunctions().step("hold", cart -> {}).undo(cart -> {}).build();
     var service = (Service) malote;
     service.declare(null);
     var declaration = json.parse(service.declarationWithStates());
     assertThat(declaration.get("saga_options"))
         .isEqualTo(json.parse("{\"cart\": {\"own_functions\": [1], \"renamed\": {\"hold\": \"reserve\"}}}"));
     assertThat(declaration.at("/saga_states/cart/2/properties/lines/items/required/0").asString()).isEqualTo("sku");
+    assertThat(declaration.at("/saga_states/cart/2/x-malote-undos")).isEqualTo(json.parse("[]"));
+    assertThat(declaration.at("/saga_states/cart/1/x-malote-undos")).isEqualTo(json.parse("[\"cart.hold.undo\"]"));
     assertThat(service.declaration()).doesNotContain("saga_states");
     assertThatThrownBy(this::trip).hasMessageContaining("built after the start");
   }

@@ -59,6 +59,8 @@ public final class BoundFunction {
 
   public boolean isEmpty() { return function.role() == Role.EMPTY; }
 
+  boolean isUndo() { return !suffix.isEmpty(); }
+
   public boolean isCondition() { return function.role() == Role.CONDITION; }
 
   /** The result of a condition. */

@@ -4,6 +4,7 @@ import static malote.internal.Failure.require;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -75,9 +76,15 @@ public final class Versions {
   /** The member "saga_states". */
   public Map<String, Map<String, Object>> states() {
     var states = new TreeMap<String, Map<String, Object>>();
-    all().stream().filter(it -> it.nestedSchema != null)
-        .forEach(it -> states.computeIfAbsent(it.draft.name, name -> new TreeMap<>()).put("" + it.draft.version,
-            it.nestedSchema));
+    for (var saga : all()) {
+      var entry = new LinkedHashMap<String, Object>(saga.nestedSchema == null ? Map.of() : saga.nestedSchema);
+      // the document does not tell a real undo from an empty one
+      var undos = saga.functions.values().stream().filter(it -> it.isUndo() && it.renamedTo == null).toList();
+      if (!undos.isEmpty())
+        entry.put("x-malote-undos", undos.stream().filter(it -> !it.isEmpty()).map(it -> it.message().type()).toList());
+      if (!entry.isEmpty())
+        states.computeIfAbsent(saga.draft.name, name -> new TreeMap<>()).put("" + saga.draft.version, entry);
+    }
     return states;
   }
 

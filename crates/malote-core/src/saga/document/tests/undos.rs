@@ -1,0 +1,111 @@
+//! Undos that a version adds or removes, and undos that end out of order.
+
+use super::{
+    running::Run,
+    versions::{first, forbidden, parse, second},
+    *,
+};
+use crate::saga::{
+    Input, Status,
+    document::{Deployed, Fit, Waiver},
+};
+use serde_json::{Value, json};
+use std::collections::BTreeSet;
+
+/// `undos` is the list of its real undos, or null.
+fn declared(document: &Value, undos: &Value) -> Document {
+    let states = json!({"order": {document["version"].to_string(): {"x-malote-undos": undos}}});
+    Document::parse_all(&json!({"sagas": [document], "saga_states": states}).to_string()).unwrap().remove(0)
+}
+
+#[test]
+fn a_change_between_a_real_and_an_empty_undo_is_never_silent() {
+    let (real, empty, unknown) = (json!(["undo"]), json!([]), Value::Null);
+    let cases = [
+        (&real, second(|_| {}), &real, &[][..], ""),
+        (&empty, second(|_| {}), &empty, &[], ""),
+        (&real, second(|_| {}), &empty, &["undo"], ""),
+        (&empty, second(|_| {}), &real, &[], "they will run the undo of \"hold\", which version 2 has added"),
+        (&unknown, second(|_| {}), &empty, &[], "they will not run the undo of \"hold\""),
+        (&unknown, second(|_| {}), &real, &[], ""),
+        (&real, first(), &empty, &[], "they will no longer run the undo of \"hold\""),
+        (&empty, first(), &real, &[], ""),
+    ];
+    for (old, today, new, stopped, warning) in cases {
+        let stored = [declared(&first(), old)];
+        let deployed = Deployed::new(&[declared(&today, new)], []);
+        let warnings = deployed.warnings(&stored[0], &BTreeSet::new()).join("\n");
+        assert_eq!(forbidden(&deployed, &stored), stopped, "{old} to {new}");
+        assert!(
+            warnings.starts_with(warning) && warnings.is_empty() == warning.is_empty(),
+            "{old} to {new}: {warnings}"
+        );
+    }
+}
+
+#[test]
+fn a_waiver_excuses_a_removed_undo() {
+    let waiver = Waiver { saga: "order".into(), field: "undo:hold".into(), versions: vec![1] };
+    let deployed = Deployed::new(&[declared(&second(|_| {}), &json!([]))], [waiver]);
+    assert!(forbidden(&deployed, &[declared(&first(), &json!(["undo"]))]).is_empty());
+}
+
+#[test]
+fn after_a_rollback_only_an_undo_of_the_same_kind_stands_in() {
+    for (old, new) in [(true, true), (true, false), (false, true), (false, false)] {
+        let undos = |is_real| if is_real { json!(["undo"]) } else { json!([]) };
+        let deployed = Deployed::new(&[declared(&first(), &undos(old))], []);
+        let fit = deployed.fit(&declared(&second(|_| {}), &undos(new)), "undo", &[]);
+        assert!(matches!(fit, Fit::Ahead { is_compatible } if is_compatible == (old == new)), "{old} to {new}");
+    }
+}
+
+#[test]
+fn a_discarded_result_is_a_hazard_if_a_condition_or_an_end_event_reads_it() {
+    let readers: [(fn(&mut Value), &str, &[&str]); 4] = [
+        (|_| {}, "/steps/0", &[]),
+        (|it| it["steps"][2]["when"] = json!({"path": "state.coupon", "eq": "a"}), "/steps/0", &["hold"]),
+        (|it| it["on_end"] = json!({"completed": {"publish": "paid", "fields": ["coupon?"]}}), "/steps/0", &["hold"]),
+        (
+            |it| it["on_end"] = json!({"compensated": {"publish": "failed", "fields": ["coupon?"]}}),
+            "/steps/0/undo/0",
+            &["undo"],
+        ),
+    ];
+    for (add_reader, writer, stopped) in readers {
+        let (mut old, mut new) = (first(), second(|_| {}));
+        add_reader(&mut old);
+        add_reader(&mut new);
+        new.pointer_mut(writer).unwrap()["done"] = json!(["coupon"]);
+        assert_eq!(forbidden(&Deployed::new(&[declared(&new, &Value::Null)], []), &[parse(&old)]), stopped, "{new}");
+    }
+}
+
+#[test]
+fn a_retried_undo_does_not_overwrite_the_results_of_those_that_were_to_follow_it() {
+    // what the failed undo reads and returns, what the other returns, and the outcome
+    let cases = [
+        ("'n'", "{'n':1}", "{'n':2}", Status::Stuck, 2),
+        ("'id'", "{'n':1}", "{'n':2}", Status::Stuck, 2),
+        ("'n'", "{'n':0}", "{'n':2}", Status::Compensated, 2),
+        ("'id'", "{'n':2}", "{'n':2}", Status::Compensated, 2),
+        ("'n'", "{'n':1}", "{'n':0}", Status::Compensated, 1),
+    ];
+    for (reads, late, other, status, n) in cases {
+        let undo = format!("{{'send':'undo','fields':[{reads}],'done':['n']}}");
+        let step = |name| format!("{{'send':'do','name':'{name}','stuck_on_failure':true,'undo':[{undo}]}}");
+        let steps = format!("{},{},{{'send':'do','pivot':true}}", step("a"), step("b"));
+        let mut run = Run::start(&document(&steps), "{'id':'k'}");
+        for kind in ["did", "did", "no"] {
+            run.reply(kind, "{}");
+        }
+        run.feed(Input::GivenUp { operation: run.sent[0].address.operation.clone(), reason: "it has failed".into() });
+        run.sent.swap(0, 1);
+        run.reply("undone", other);
+        run.reply("undone", late);
+        assert_eq!(run.instance.status, status, "{reads} {late} {other}");
+        assert!(run.instance.state.contains(&format!("\"n\":{n}")), "{reads} {late} {other}: {}", run.instance.state);
+        let reason = run.instance.legs[1].state.reason();
+        assert_eq!(reason.is_some_and(|it| it.contains("`state.n` already")), status == Status::Stuck, "{reason:?}");
+    }
+}

@@ -1,0 +1,39 @@
+//! Tells which undos of a version run a function of the application.
+//!
+//! A library gives an *empty* undo to a transactional step that has none, so that the step cannot run after a cancellation. The
+//! document is the same with an empty undo as with a *real* one. Suppose that version 2 removes the undo of "reserve". An order of
+//! version 1 would then be compensated, and keep its reservation. So a library also lists the real undos of each version.
+
+use super::{
+    Document,
+    calls::{Call, Role},
+};
+use serde_json::Value;
+use std::{collections::BTreeSet, sync::Arc};
+
+/// The keyword in the schema of a version's state. Release 0.6.0 ignores it there, but would refuse another key of a declaration.
+const KEYWORD: &str = "x-malote-undos";
+
+/// The prefix of the name under which a waiver excuses a step's removed undo.
+pub(super) const UNDO_FIELD: &str = "undo:";
+
+pub(super) fn listed_in(state_schema: &Value) -> Option<BTreeSet<String>> {
+    serde_json::from_value(state_schema.get(KEYWORD)?.clone()).ok()
+}
+
+impl Document {
+    /// The types of its real undos. `None` if they are unknown, as with a library before release 0.7.0.
+    pub fn real_undos(&self) -> Option<&BTreeSet<String>> {
+        self.real_undos.as_deref()
+    }
+
+    pub fn with_real_undos(self, types: Option<BTreeSet<String>>) -> Self {
+        Self { real_undos: types.map(Arc::new), ..self }
+    }
+
+    /// `None` if the call is no undo, or the real ones are unknown.
+    pub(super) fn is_real_undo(&self, call: Call<'_>) -> Option<bool> {
+        let Role::Undo(_) = call.role else { return None };
+        Some(self.real_undos()?.contains(call.kind))
+    }
+}
