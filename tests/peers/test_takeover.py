@@ -55,10 +55,13 @@ def test_a_partition_without_the_old_consumers_offset_is_reported(malote: Malote
         assert tx.execute("SELECT kind FROM malote.incident").fetchall() == [("history-read",)]
 
 
-@pytest.mark.parametrize("group_suffix", ["", "-retry"])
-def test_a_service_is_not_drained_if_a_retry_topic_has_lost_its_offset(malote: Malote, group_suffix: str) -> None:
+@pytest.mark.parametrize(("group_suffix", "suffix"), [("", "-retry"), ("-dlt", "-dlt"), (".second-retry", "-retry")])
+def test_a_service_is_not_drained_if_a_retry_topic_has_lost_its_offset(
+    malote: Malote, group_suffix: str, suffix: str
+) -> None:
     topic, group = Topic(unique("orders")), unique("mail")
-    retries = Topic(f"{topic.name}-retry")
+    retries = Topic(topic.name + suffix)
+    topic.rewind(f"{group}.second")
     produce(topic, Event("o1", 1))
     produce(retries, Event("o1", 0))
     topic.rewind(group)

@@ -64,7 +64,7 @@ pub mod formats {
         ADDED_HEADER, COPIED_HEADERS, Contradiction, FORWARDED, Formats, Mapped, MappedRecord, OTHER_TOPIC,
         RecentRecords, Timestamps, cloud_event_type, differences, forwarded_from, has_copied_headers, is_encoded_key,
         is_foreign, is_incidental, is_saga_message, label, map_as_on, may_be_plain, misreadings, missing_ids,
-        missing_order, topic_source, total_order, with_identity_of_original,
+        missing_order, reply_partitions, topic_source, total_order, with_identity_of_original,
     };
     pub use crate::{
         delivery::{applies_formats, processes_before_0_7},

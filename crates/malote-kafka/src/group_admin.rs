@@ -52,6 +52,10 @@ impl GroupAdmin for KafkaShared {
         self.config.uses_event_time(topic)
     }
 
+    fn has_partition_header(&self, topic: &str) -> bool {
+        self.config.configured_partition_header(topic).is_some()
+    }
+
     fn has_event_time_topics(&self) -> bool {
         self.config.has_event_time_topics()
     }

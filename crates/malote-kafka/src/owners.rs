@@ -3,7 +3,10 @@
 use crate::log::LoggingContext;
 use malote_core::internal::PartitionOwner;
 use rdkafka::{admin::AdminClient, error::KafkaResult};
-use std::{collections::HashMap, time::Duration};
+use std::{
+    collections::{BTreeSet, HashMap},
+    time::Duration,
+};
 
 /// How long the brokers may take for each of the two answers.
 const QUERY_TIMEOUT: Duration = Duration::from_secs(3);
@@ -50,6 +53,12 @@ pub(crate) fn describe(admin: &AdminClient<LoggingContext>, group: &str, topics:
     owners.sort_by(|a, b| (&a.topic, a.partition).cmp(&(&b.topic, b.partition)));
     let is_active = groups.groups().iter().any(|group| !group.members().is_empty());
     Ok(Ownership { is_active, is_rebalancing, partitions: owners })
+}
+
+/// The groups for which the client has the right `Describe`. Blocks like [`describe`].
+pub(crate) fn group_names(admin: &AdminClient<LoggingContext>) -> KafkaResult<BTreeSet<String>> {
+    let listed = admin.inner().fetch_group_list(None, QUERY_TIMEOUT)?;
+    Ok(listed.groups().iter().map(|group| group.name().to_owned()).collect())
 }
 
 /// Decodes a consumer protocol assignment: a version, then the partition numbers by topic.

@@ -18,7 +18,7 @@ const LONGEST_READ: i64 = 100;
 /// How long a consumer may take to commit a record. Most commit every five seconds.
 const COMMIT_DELAY: Duration = Duration::from_secs(20);
 
-/// Spring Kafka appends a suffix with this word to the name of a topic whose records it retries, and often to that of the group.
+/// By default, the suffix that Spring Kafka gives to a retry topic has this word.
 const RETRY: &str = "retry";
 /// The header in which Spring Kafka names the group in which a record has failed.
 const FAILED_IN: &str = "kafka_dlt-original-consumer-group";
@@ -42,7 +42,7 @@ pub(crate) async fn find(
     let may_commit_last_handled = is_one_record_behind(kafka, group, &inherited).await?;
     topics.retain(|(topic, _)| !consumed.contains(topic) && !others.contains(topic));
     let mut other_topics = read_by(kafka, group, others).await?;
-    other_topics.extend(retry_topics(kafka, group, consumed, topics).await);
+    other_topics.extend(derived_topics(kafka, group, consumed, topics).await);
     Ok(PreviousConsumer { other_topics, merged_topics, state_topics, may_commit_last_handled })
 }
 
@@ -95,32 +95,63 @@ async fn external_commits(
     subscription::external_commits(kafka.config.inspector(group), kafka.config.credentials.clone(), topics).await
 }
 
-/// The retry topics among `others`, for which the group itself has no offsets.
-async fn retry_topics(
+/// The retry and dead-letter topics among `others`. Spring Kafka appends the same suffix to a consumed topic and to a listener's group,
+/// and a program may have several listeners, each with its own group.
+async fn derived_topics(
     kafka: &KafkaShared,
     group: &str,
     consumed: &[String],
-    others: Vec<(String, u32)>,
+    mut others: Vec<(String, u32)>,
 ) -> Vec<OtherTopic> {
+    let suffix_of = |topic: &str| {
+        let suffixes = consumed.iter().filter_map(|input| topic.strip_prefix(input));
+        suffixes.min_by_key(|suffix| suffix.len()).map(str::to_owned)
+    };
+    others.retain(|(topic, _)| suffix_of(topic).is_some());
     let mut found = Vec::new();
+    if others.is_empty() {
+        return found;
+    }
+    let groups = group_names(kafka).await.unwrap_or_else(|error| {
+        tracing::warn!(target: "malote::kafka", "cannot tell which other groups belong to {group}: {}", chain(&error));
+        BTreeSet::new()
+    });
     for (topic, count) in others {
-        let mut suffixes = consumed.iter().filter_map(|input| topic.strip_prefix(input));
-        let Some(suffix) = suffixes.find(|suffix| suffix.to_ascii_lowercase().contains(RETRY)) else { continue };
-        // the service may lack the right to describe that group, and its records then decide
-        let retry_group = format!("{group}{suffix}");
-        let of_retry_group = async {
-            let commits = external_commits(kafka, &retry_group, vec![(topic.clone(), count)]).await?;
-            read_by(kafka, &retry_group, commits.into_keys().collect()).await
-        };
-        match of_retry_group.await.unwrap_or_default().pop() {
-            Some(other) => found.push(other),
-            None if has_failure_of(kafka, group, &topic).await => {
-                found.push(OtherTopic { name: topic, is_abandoned: true, offsets: Vec::new() })
+        let suffix = suffix_of(&topic).unwrap_or_default();
+        let own = format!("{group}{suffix}");
+        let is_retry = suffix.to_ascii_lowercase().contains(RETRY);
+        let is_reader =
+            |name: &&String| **name == own || name.strip_suffix(&suffix).is_some_and(|it| groups.contains(it));
+        let readers = BTreeSet::from_iter(groups.iter().filter(is_reader).chain(is_retry.then_some(&own)));
+        let mut derived = OtherTopic { name: topic.clone(), is_abandoned: false, offsets: Vec::new() };
+        for reader in readers {
+            let read = async {
+                let commits = external_commits(kafka, reader, vec![(topic.clone(), count)]).await?;
+                read_by(kafka, reader, commits.into_keys().collect()).await
+            };
+            // the service may lack the right to describe that group, and the topic's records then decide
+            for other in read.await.unwrap_or_default() {
+                derived.is_abandoned |= other.is_abandoned;
+                derived.offsets.extend(other.offsets);
             }
-            None => {}
+        }
+        if is_retry && derived.offsets.iter().all(|offset| offset.group != own) {
+            derived.is_abandoned |= has_failure_of(kafka, group, &topic).await;
+        }
+        if derived.is_abandoned || !derived.offsets.is_empty() {
+            found.push(derived);
         }
     }
     found
+}
+
+async fn group_names(kafka: &KafkaShared) -> Result<BTreeSet<String>, TransportError> {
+    let doing = "listing the consumer groups";
+    let admin = kafka.topics.admin().await?;
+    let listed = tokio::task::spawn_blocking(move || owners::group_names(&admin)).await;
+    listed
+        .map_err(|error| TransportError::transient(doing, error))?
+        .map_err(|error| TransportError::transient(doing, error))
 }
 
 /// Examines topics for which the group has offsets.
@@ -133,18 +164,11 @@ async fn read_by(kafka: &KafkaShared, group: &str, names: Vec<String>) -> Result
     let assigned = assigned_topics(kafka, group, &names).await?;
     let mut found = Vec::new();
     for name in names {
-        let is_unread = !assigned.contains(&name);
-        let is_abandoned = is_unread && has_backlog(kafka, &name, &bounds).await;
-        let unread = bounds.iter().filter(|of| is_unread && of.topic == name);
-        let offsets = unread.filter_map(|of| previous_offset(group, of)).collect();
+        let is_abandoned = !assigned.contains(&name) && has_backlog(kafka, &name, &bounds).await;
+        let offsets = bounds.iter().filter(|of| of.topic == name).map(|of| PreviousOffset::new(group, of)).collect();
         found.push(OtherTopic { name, is_abandoned, offsets });
     }
     Ok(found)
-}
-
-fn previous_offset(group: &str, of: &PartitionBounds) -> Option<PreviousOffset> {
-    let offset = of.committed.filter(|offset| *offset > of.first)?;
-    Some(PreviousOffset { group: group.to_owned(), topic: of.topic.clone(), partition: of.partition, offset })
 }
 
 /// Whether a retry topic without offsets is this group's. Other consumers of the original topic give theirs the same name.

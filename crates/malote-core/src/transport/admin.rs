@@ -46,6 +46,11 @@ pub trait GroupAdmin: Send + Sync {
         false
     }
 
+    /// Whether a record header chooses the partitions of this topic's events.
+    fn has_partition_header(&self, _topic: &str) -> bool {
+        false
+    }
+
     /// Describes the other program that has committed offsets to a group, whose service reads the topics `consumed`.
     fn previous_consumer<'a>(
         &'a self,

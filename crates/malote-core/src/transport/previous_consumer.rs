@@ -23,7 +23,7 @@ pub struct OtherTopic {
     pub name: String,
     /// Whether records follow the group's offsets, and no member of the group reads them.
     pub is_abandoned: bool,
-    /// The offsets of the partitions that have handled records. Empty if a member of the group still reads the topic.
+    /// The offsets of each group that reads it.
     pub offsets: Vec<PreviousOffset>,
 }
 
@@ -31,7 +31,7 @@ pub struct OtherTopic {
 /// return. So the service stores it as a setting.
 #[derive(Debug, PartialEq, Eq)]
 pub struct PreviousOffset {
-    /// The service's own group, or that of a retry topic.
+    /// The service's own group, or that of a retry or dead-letter topic.
     pub group: String,
     /// The topic.
     pub topic: String,
@@ -44,6 +44,12 @@ pub struct PreviousOffset {
 impl PreviousOffset {
     /// The prefix of these settings.
     const PREFIX: &str = "previous-offset:";
+
+    /// The offset at which a group would now start.
+    pub fn new(group: &str, now: &PartitionBounds) -> Self {
+        let offset = now.committed.unwrap_or(now.first).max(now.first);
+        Self { group: group.to_owned(), topic: now.topic.clone(), partition: now.partition, offset }
+    }
 
     /// The prefix of one service's settings.
     pub fn prefix_of(service: &str) -> String {
@@ -69,8 +75,14 @@ impl PreviousOffset {
 
     /// Whether the group would now start at a record before this offset. A partition that ends before it has been recreated.
     pub fn is_lost(&self, now: &PartitionBounds) -> bool {
-        let start = now.committed.unwrap_or(now.first).max(now.first);
-        now.topic == self.topic && now.partition == self.partition && start < self.offset && self.offset <= now.end
+        Self::new(&self.group, now).offset < self.offset && self.offset <= now.end
+    }
+
+    /// The records after this offset that the group would get, unless it has committed a later one. The previous consumer may have
+    /// handled them after the takeover.
+    pub fn doubtful_records(&self, now: &PartitionBounds) -> u64 {
+        let start = self.offset.max(now.first);
+        if Self::new(&self.group, now).offset > start { 0 } else { (now.end - start).try_into().unwrap_or(0) }
     }
 }
 
@@ -91,23 +103,24 @@ mod tests {
         assert!(!setting.0.starts_with(&PreviousOffset::prefix_of("led")));
     }
 
+    fn bounds(first: i64, committed: i64, end: i64) -> PartitionBounds {
+        let (topic, committed) = ("retry".into(), Some(committed));
+        PartitionBounds { topic, partition: 1, topic_id: None, first, at_time: end, end, committed }
+    }
+
     #[test]
     fn an_offset_is_lost_only_while_the_records_before_it_exist() {
-        let is_lost = |first, committed, end| {
-            let (topic, committed) = ("retry".into(), Some(committed));
-            offset().is_lost(&PartitionBounds {
-                topic,
-                partition: 1,
-                topic_id: None,
-                first,
-                at_time: end,
-                end,
-                committed,
-            })
-        };
+        let is_lost = |first, committed, end| offset().is_lost(&bounds(first, committed, end));
         assert!(is_lost(0, 0, 5) && is_lost(4, 4, 9));
         assert!(!is_lost(0, 5, 5) && !is_lost(0, 7, 9), "it is kept");
         assert!(!is_lost(5, 5, 5) && !is_lost(5, 2, 5), "the records are deleted");
         assert!(!is_lost(0, 0, 2), "the topic is recreated");
+    }
+
+    #[test]
+    fn later_records_are_doubtful_unless_the_group_has_a_later_offset() {
+        let cases = [(0, 0, 5), (0, 0, 9), (0, 5, 9), (0, 7, 9), (6, 6, 9), (0, 0, 2)];
+        let counts = cases.map(|(first, committed, end)| offset().doubtful_records(&bounds(first, committed, end)));
+        assert_eq!(counts, [0, 4, 4, 0, 3, 0]);
     }
 }

@@ -40,6 +40,7 @@ pub struct Builder {
     topic_partitions: BTreeMap<String, u32>,
     partitioner: Option<Partitioner>,
     topic_partitioners: BTreeMap<String, Partitioner>,
+    partition_headers: BTreeMap<String, String>,
     keyless_topics: BTreeSet<String>,
     event_time_topics: BTreeSet<String>,
     pub(crate) assumed_retention: Option<Duration>,
@@ -102,6 +103,7 @@ impl Builder {
             topic_partitions: BTreeMap::new(),
             partitioner: None,
             topic_partitioners: BTreeMap::new(),
+            partition_headers: BTreeMap::new(),
             keyless_topics: BTreeSet::new(),
             event_time_topics: BTreeSet::new(),
             assumed_retention: None,
@@ -117,9 +119,9 @@ impl Builder {
 
     /// Reads `kafka://host:port,host:port?setting=value&…` or a plain `host:port,host:port`.
     ///
-    /// `partitions`, `partitions.TOPIC`, `partitioner`, `partitioner.TOPIC`, `record_key.TOPIC`, `record_time.TOPIC`, `replication`,
-    /// `delivery_limit` (seconds), `assumed_retention_days`, `token_file` and `password_file` are malote's; every other parameter is
-    /// passed to librdkafka as [`Builder::set`] does. Values may be percent-encoded.
+    /// `partitions`, `partitions.TOPIC`, `partitioner`, `partitioner.TOPIC`, `partition_header.TOPIC`, `record_key.TOPIC`,
+    /// `record_time.TOPIC`, `replication`, `delivery_limit` (seconds), `assumed_retention_days`, `token_file` and `password_file` are
+    /// malote's; every other parameter is passed to librdkafka as [`Builder::set`] does. Values may be percent-encoded.
     ///
     /// # Errors
     /// When it is neither, or a value does not fit. The error shows no values.
@@ -152,6 +154,12 @@ impl Builder {
         let partitioner = || Partitioner::parse(&value).ok_or(wrong("partitioner", Partitioner::NAMES));
         if let Some(topic) = key.strip_prefix("partitioner.") {
             return Ok(self.topic_partitioner(topic, partitioner()?));
+        }
+        if let Some(topic) = key.strip_prefix("partition_header.") {
+            let name = Some(value).filter(|name| !name.is_empty());
+            return Ok(
+                self.partition_header(topic, name.ok_or(wrong("partition_header", "the name of a record header"))?)
+            );
         }
         if let Some(topic) = key.strip_prefix("record_key.") {
             return if value == NO_KEY { Ok(self.without_record_key(topic)) } else { Err(wrong("record_key", NO_KEY)) };
@@ -226,6 +234,18 @@ impl Builder {
         self
     }
 
+    /// Sends each event of a topic to the partition in its record header `name`, as for a reply that one instance of a caller awaits.
+    /// The value is a decimal number, or a big-endian one of four bytes. An event with any other value becomes a dead letter, and one
+    /// without the header is placed by its key. The topic's earlier keys are accepted as they are.
+    pub fn partition_header(mut self, topic: impl Into<String>, name: impl Into<String>) -> Self {
+        self.partition_headers.insert(topic.into(), name.into());
+        self
+    }
+
+    pub(crate) fn configured_partition_header(&self, topic: &str) -> Option<&str> {
+        self.partition_headers.get(topic).map(String::as_str)
+    }
+
     /// Writes a topic's records without a key, for consumers that expect none. An event's key still chooses its partition, and is in
     /// the header `ce_partitionkey`.
     pub fn without_record_key(mut self, topic: impl Into<String>) -> Self {
@@ -253,12 +273,13 @@ impl Builder {
     }
 
     pub(crate) fn configured_partitioner(&self, topic: &str) -> Option<Partitioner> {
-        self.topic_partitioners.get(topic).copied().or(self.partitioner)
+        let beside_header = self.partition_headers.contains_key(topic).then_some(Partitioner::Java);
+        self.topic_partitioners.get(topic).copied().or(self.partitioner).or(beside_header)
     }
 
-    /// Whether the partitioner was set for this very topic. That accepts the topic's keys as they are.
+    /// Whether a partitioner or a header was set for this very topic. That accepts the topic's keys as they are.
     pub(crate) fn has_topic_partitioner(&self, topic: &str) -> bool {
-        self.topic_partitioners.contains_key(topic)
+        self.topic_partitioners.contains_key(topic) || self.partition_headers.contains_key(topic)
     }
 
     /// The partition count of a new topic without a setting of its own.
@@ -420,6 +441,7 @@ impl fmt::Debug for Builder {
             .field("topic_partitions", &self.topic_partitions)
             .field("partitioner", &self.partitioner)
             .field("topic_partitioners", &self.topic_partitioners)
+            .field("partition_headers", &self.partition_headers)
             .field("keyless_topics", &self.keyless_topics)
             .field("event_time_topics", &self.event_time_topics)
             .field("replication", &self.replication)

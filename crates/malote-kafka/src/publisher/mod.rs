@@ -23,6 +23,7 @@ mod classify;
 mod delivery_reports;
 mod first_records;
 mod late_records;
+mod partition_header;
 mod producer;
 
 use crate::{KafkaShared, topics::Placement};
@@ -136,7 +137,7 @@ impl KafkaPublisher {
         for (at, envelope) in batch.iter().enumerate() {
             match self.partition(envelope) {
                 Ok(partition) => order.push((partition, at)),
-                Err(why) => self.producer.state.reports.notify(&open_batch.entry(at), Report::Unknown(why.to_owned())),
+                Err(report) => self.producer.state.reports.notify(&open_batch.entry(at), report),
             }
         }
         order.sort_unstable();
@@ -178,10 +179,17 @@ impl KafkaPublisher {
         }
     }
 
-    /// A record's partition, or why nothing is sent to its topic.
-    fn partition(&self, envelope: &Envelope) -> Result<i32, &str> {
-        let placed = self.topics.get(&envelope.topic).ok_or("the topic was not checked")?;
-        let placement = placed.as_ref().map_err(String::as_str)?;
+    /// A record's partition, or the report that says why it is not sent.
+    fn partition(&self, envelope: &Envelope) -> Result<i32, Report> {
+        let topic = &envelope.topic;
+        let placed = self.topics.get(topic).ok_or_else(|| Report::Unknown("the topic was not checked".into()))?;
+        let placement = placed.as_ref().map_err(|why| Report::Unknown(why.clone()))?;
+        if let Some(name) = self.shared.config.configured_partition_header(topic)
+            && let count = self.shared.topics.count(topic).unwrap_or(placement.partitions)
+            && let Some(named) = partition_header::partition(envelope, name, count)
+        {
+            return named.map_err(Report::Refused);
+        }
         let key = malote_core::wire::verbatim::key(envelope).unwrap_or(envelope.key.as_bytes().into());
         // the count is one of Kafka's, which fits
         Ok(i32::try_from(placement.partition(&key)).unwrap_or(0))

@@ -13,8 +13,9 @@ use rdkafka::{
     producer::{FutureProducer, FutureRecord},
 };
 use std::{
+    collections::BTreeMap,
     sync::{Arc, Mutex},
-    time::Duration,
+    time::{Duration, SystemTime},
 };
 
 const KEYS: i64 = 30;
@@ -136,6 +137,30 @@ async fn a_wrong_partitioner_for_all_topics_waits_until_it_is_corrected_removed_
         }
         assert_eq!(takeover.start(way_out).await, None, "{way_out}");
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_record_header_chooses_the_partition_whatever_the_topics_keys_are() {
+    let Some(takeover) = Takeover::of(6, Some(0), text_key).await else { return };
+    let topic = &takeover.topic;
+    assert_eq!(takeover.start("partition_header.TOPIC=to").await, None);
+    let kafka = Kafka::connect(&format!("{}?partition_header.{topic}=to", takeover.bootstrap)).unwrap();
+    let ends = async || {
+        let bounds = kafka.groups().unwrap().bounds("shop", std::slice::from_ref(topic), SystemTime::now()).await;
+        BTreeMap::from_iter(bounds.unwrap().into_iter().map(|of| (of.partition, of.end)))
+    };
+    let mut expected = ends().await;
+    let values = ["1", "6", "data:application/octet-stream;base64,AAAABQ==", "-1", "2"];
+    let events = values.map(|to| envelope(topic, "order-1", 0).with_record_headers(&[("to", to)]).unwrap());
+    let reports = send(&mut kafka.publisher().await.unwrap(), events.to_vec()).await;
+    assert!(
+        matches!(reports[..], [Report::Stored, Report::Refused(_), Report::Stored, Report::Refused(_), Report::Stored]),
+        "{reports:?}"
+    );
+    for partition in [1, 5, 2] {
+        *expected.entry(partition).or_default() += 1;
+    }
+    assert_eq!(ends().await, expected);
 }
 
 #[tokio::test(flavor = "multi_thread")]

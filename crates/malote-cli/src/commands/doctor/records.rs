@@ -12,7 +12,9 @@ use malote::{
     inspect::{Finding, Severity},
     topology::ServiceTopology,
 };
-use malote_core::internal::formats::{Timestamps, differences, misreadings, missing_ids, missing_order, total_order};
+use malote_core::internal::formats::{
+    Timestamps, differences, misreadings, missing_ids, missing_order, reply_partitions, total_order,
+};
 use std::{
     collections::{BTreeMap, BTreeSet},
     pin::pin,
@@ -60,6 +62,8 @@ pub async fn check(
                 findings.extend(total_order(topic, &records).map(warn));
             }
             findings.extend(misreadings(topic, format.as_ref(), &types, &records).into_iter().map(warn));
+            let has_header = |topic: &str| transport.groups().is_some_and(|admin| admin.has_partition_header(topic));
+            findings.extend(reply_partitions(topic, &records, has_header).into_iter().map(warn));
         }
         if published.contains(topic) {
             let emitted = flow.into_iter().flat_map(ServiceTopology::all_emitted);

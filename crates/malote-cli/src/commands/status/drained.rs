@@ -1,8 +1,8 @@
 //! `malote status --drained`: the work that would be lost if another program replaced a service.
 
 use super::{
-    lost_offsets,
     overtakers::{self, Successor},
+    previous_offsets::PreviousOffsets,
 };
 use crate::{
     connect::database::DatabaseArgs,
@@ -28,15 +28,15 @@ pub(super) async fn report(
         let (name, mut work) = (&service.name, unfinished(service));
         // with --store, the service's name need not be its consumer's
         let consumers = BTreeSet::from_iter(service.status.consumers.iter().map(|of| &of.name).chain([name]));
-        let (mut overtaken, mut lost) = (BTreeSet::new(), Vec::new());
+        let (mut overtaken, mut previous) = (BTreeSet::new(), PreviousOffsets::default());
         for (_, url) in database.services().await?.into_iter().filter(|(other, _)| other == name) {
             let (store, _) = url.open().await.map_err(|error| CommandError::new(name, error))?;
             let topics = overtakers::topics(&consumers, store.inspect(), transport, successor).await;
-            let offsets = lost_offsets::find(&consumers, store.inspect(), transport).await;
+            let offsets = previous.add(&consumers, store.inspect(), transport).await;
             let placements = say_placements(name, store.inspect()).await;
             store.close().await;
             overtaken.extend(topics?);
-            lost.extend(offsets?);
+            offsets?;
             placements.map_err(|error| CommandError::new(name, chain(&error)))?;
         }
         for topic in overtaken {
@@ -45,16 +45,15 @@ pub(super) async fn report(
                  catches up first"
             ));
         }
-        if !lost.is_empty() {
+        if previous.lost() > 0 {
             work.push(format!(
                 "{} of topics that only the previous consumer reads, whose records it would repeat",
-                count(lost.len() as u64, "expired offset")
+                count(previous.lost(), "expired offset")
             ));
         }
         if !work.is_empty() {
             has_work = true;
             say(&format!("malote: {name} is not drained: {}", work.join(", ")));
-            lost.iter().for_each(|offset| say(&format!("malote: restore it: {}", lost_offsets::repair(offset))));
         } else if !service.knows_pending() || !service.knows(Part::Incidents) {
             is_unknown = true;
             say(&format!("malote: unknown whether {name} has unsent events; see its findings"));
@@ -64,6 +63,7 @@ pub(super) async fn report(
                 "malote: the next consumer must start at the consumer group's offsets, and not at any that it has stored itself",
             );
         }
+        previous.advice().iter().for_each(|line| say(&format!("malote: {line}")));
     }
     Ok(match () {
         () if is_unknown => Exit::Error,

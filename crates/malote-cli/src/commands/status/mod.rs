@@ -2,8 +2,8 @@
 
 mod drained;
 mod findings;
-mod lost_offsets;
 mod overtakers;
+mod previous_offsets;
 mod tables;
 
 use crate::{

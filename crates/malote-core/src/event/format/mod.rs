@@ -13,7 +13,9 @@ mod recent;
 mod tests;
 mod values;
 
-pub use comparison::{Timestamps, differences, is_incidental, misreadings, missing_ids, missing_order, total_order};
+pub use comparison::{
+    Timestamps, differences, is_incidental, misreadings, missing_ids, missing_order, reply_partitions, total_order,
+};
 pub use copies::{OTHER_TOPIC, label, map_as_on, with_identity_of_original};
 pub use mapping::{
     ADDED_HEADER, COPIED_HEADERS, FORWARDED, Mapped, MappedRecord, cloud_event_type, forwarded_from,

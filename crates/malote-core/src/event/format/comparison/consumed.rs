@@ -16,6 +16,9 @@ use std::collections::{BTreeMap, BTreeSet};
 /// End the names of headers that may hold a type, in lower case.
 const TYPE_WORDS: [&str; 6] = ["type", "typeid__", "name", "event", "kind", "class"];
 
+/// NestJS and Spring Kafka put this header on a request.
+const REPLY_PARTITION: &str = "kafka_replyPartition";
+
 /// Says how a consumer of the `handled` types may misread the other producers' among `records`.
 pub fn misreadings(topic: &str, format: Option<&RecordFormat>, handled: &[&str], records: &[RawRecord]) -> Vec<String> {
     let records = foreign(records);
@@ -41,6 +44,26 @@ pub fn total_order(topic: &str, records: &[RawRecord]) -> Option<String> {
     let says = "have several keys in one partition. Most consumers handle those in their order, but malote handles keys in parallel. \
                 If a handler depends on the order of different keys, see \"Prepare\" in the manual's page on takeovers";
     sentences(topic, [(keys.len() > 1).then(|| says.to_owned())]).pop()
+}
+
+/// Says so if requests name a partition for their replies, and `has_partition_header` is false for the topic of those.
+pub fn reply_partitions(
+    topic: &str,
+    records: &[RawRecord],
+    has_partition_header: impl Fn(&str) -> bool,
+) -> Vec<String> {
+    let requests = foreign(records).into_iter().filter(|record| wire::header(record, REPLY_PARTITION).is_some());
+    let reply_topic = |record| str::from_utf8(wire::header(record, "kafka_replyTopic")?).ok();
+    let names =
+        requests.map(|record| reply_topic(record).filter(|name| wire::verbatim::is_topic(name)).unwrap_or("TOPIC"));
+    let lacking = BTreeSet::from_iter(names).into_iter().filter(|name| !has_partition_header(name));
+    let says = lacking.map(|name| {
+        Some(format!(
+            "have the header {REPLY_PARTITION}, so their sender misses a reply in any other partition. Pass that header on with each \
+             reply, and add partition_header.{name}={REPLY_PARTITION} to the transport's URL"
+        ))
+    });
+    sentences(topic, says)
 }
 
 fn read(topic: &str, format: Option<&RecordFormat>, offset: i64, record: &RawRecord) -> Option<Envelope> {

@@ -4,7 +4,7 @@ mod consumed;
 mod published;
 mod timestamps;
 
-pub use consumed::{misreadings, total_order};
+pub use consumed::{misreadings, reply_partitions, total_order};
 pub use published::{differences, missing_ids, missing_order};
 pub use timestamps::Timestamps;
 

@@ -135,3 +135,11 @@ fn only_a_topic_that_other_programs_have_written_needs_a_format_for_its_order() 
     assert!(missing_order("orders", &[record("o1", &[], Some("{}"))]).unwrap().contains("give each a format"));
     assert_eq!(missing_order("orders", &[]), None);
 }
+
+#[test]
+fn a_request_that_names_a_partition_for_its_reply_needs_a_setting() {
+    let records = [plain(&[("kafka_replyTopic", "quote.reply"), ("kafka_replyPartition", "1")])];
+    let says = reply_partitions("quote", &records, |_| false).concat();
+    assert!(says.contains("partition_header.quote.reply=kafka_replyPartition"), "{says}");
+    assert!(reply_partitions("quote", &records, |topic| topic == "quote.reply").is_empty());
+}
