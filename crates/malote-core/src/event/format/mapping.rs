@@ -181,9 +181,12 @@ impl RecordFormat {
         let read_id = self.id.as_ref().and_then(|id| id.read(record, &value));
         let is_positional = read_id.is_none();
         let id = self.id_of_cloud_event(record, &event, read_id);
+        // The attribute `partitionkey` may differ from the record's key, but other consumers rely on the order of the latter.
+        let record_key = record.key.as_ref().and_then(|key| self.key_text(key));
+        let named_key = || self.key_text(event.key.as_bytes()).filter(|_| id.is_some());
+        mapped.key = record_key.or_else(named_key).unwrap_or(mapped.key);
         if let Some(id) = &id {
             mapped.payload = self.unwrap(&event.payload);
-            mapped.key = self.key_text(event.key.as_bytes()).unwrap_or(mapped.key);
             mapped.source = topic_source(&event.topic);
             mapped.id = wire::event_id(id, &mapped.source);
             if mapped.id != event.id && event.headers.iter().all(|(name, _)| name != ORIGINAL_ID) {
@@ -202,7 +205,13 @@ impl RecordFormat {
                 (mapped.kind, mapped.payload, other_type) = (kind.clone(), key_payload(Some(&mapped.key)), None);
                 mapped.content_type = "application/json".into();
             }
-            _ if id.is_none() && self.values == Values::Unreadable => return Mapped::Unchanged,
+            _ if id.is_none() && self.values == Values::Unreadable => {
+                if mapped.key == event.key {
+                    return Mapped::Unchanged;
+                }
+                let record = encode_with_headers_of(record, mapped);
+                return Mapped::Record(Box::new(MappedRecord { record, ..MappedRecord::default() }));
+            }
             _ => (mapped.kind, other_type) = self.types_of(record, &value, &mapped, may_have_plain_copy),
         }
         // a service may consume both topics, and two publishers may use one ID

@@ -7,7 +7,7 @@ use crate::event::{
         Mapped,
         proposal::{ID_HEADERS, TYPE_FIELDS, find_header},
         propose,
-        values::field,
+        values::{connect_value, field},
     },
     pattern, wire,
 };
@@ -33,9 +33,20 @@ pub fn misreadings(topic: &str, format: Option<&RecordFormat>, handled: &[&str],
             keyless(&records),
             unreadable(topic, format, &plain),
         ],
-        None => vec![plain.first().map(|record| without_format(topic, record)), unordered(topic, &records)],
+        None => vec![
+            plain.first().map(|record| without_format(topic, record)),
+            unordered(topic, &records),
+            other_keys(topic, &records),
+        ],
     };
-    sentences(topic, of_format.into_iter().chain([shared_id(&events), unhandled_types(format, handled, &events)]))
+    sentences(
+        topic,
+        of_format.into_iter().chain([
+            shared_id(&events),
+            wrapped_values(&events),
+            unhandled_types(format, handled, &events),
+        ]),
+    )
 }
 
 /// For a topic with one partition, says so if its consumers have seen the records of different keys in one order.
@@ -90,6 +101,27 @@ fn unordered(topic: &str, records: &[&RawRecord]) -> Option<String> {
     records.iter().any(|record| is_keyless(record) && wire::decode(topic, record).is_ok()).then(|| {
         "include some without a key, which would be handled in any order. To keep their partition's order, give the topic the format \
          `cloudevents`"
+            .into()
+    })
+}
+
+fn other_keys(topic: &str, records: &[&RawRecord]) -> Option<String> {
+    let differs = |record: &&RawRecord| {
+        let record_key = record.key.as_ref().and_then(|key| wire::key_text(key));
+        record_key.is_some_and(|key| wire::decode(topic, record).is_ok_and(|event| event.key != key))
+    };
+    records.iter().any(differs).then(|| {
+        "have an attribute `partitionkey` that differs from their key, and would be ordered by that attribute. To keep the order of \
+         their keys, give the topic the format `cloudevents`"
+            .into()
+    })
+}
+
+fn wrapped_values(events: &[Envelope]) -> Option<String> {
+    let is_wrapped = |event: &Envelope| event.payload != "null" && connect_value(&event.payload) != event.payload;
+    events.iter().any(is_wrapped).then(|| {
+        "have values in a JSON string, or in the envelope of Kafka Connect's converter, which a handler would get as they are. The \
+         format `debezium` unwraps them"
             .into()
     })
 }

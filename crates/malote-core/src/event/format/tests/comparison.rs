@@ -143,3 +143,27 @@ fn a_request_that_names_a_partition_for_its_reply_needs_a_setting() {
     assert!(says.contains("partition_header.quote.reply=kafka_replyPartition"), "{says}");
     assert!(reply_partitions("quote", &records, |topic| topic == "quote.reply").is_empty());
 }
+
+#[test]
+fn a_cloud_event_on_a_topic_with_a_format_has_its_records_key() {
+    let attributes = [("ce_specversion", "1.0"), ("ce_id", "1"), ("ce_source", "shop"), ("ce_type", "placed")];
+    let records = [plain(&[&attributes[..], &[("ce_partitionkey", "line-1")]].concat())];
+    assert!(misreadings("orders", None, &["placed"], &records).concat().contains("`partitionkey`"));
+    let place = RecordOffset { topic: "orders".into(), partition: 0, offset: 0, assignment: 0 };
+    let original = wire::decode("orders", &records[0]).unwrap();
+    for format in [RecordFormat::cloud_events(), RecordFormat::plain(), RecordFormat::plain().id_header("ce_id")] {
+        let Mapped::Record(mapped) = format.map(&place, &records[0]) else { panic!("{format:?}") };
+        let event = wire::decode("orders", &mapped.record).unwrap();
+        assert_eq!(event.key, "o1", "{format:?}");
+        assert!(format.id.is_some() || (event.id, &event.source) == (original.id, &original.source), "{format:?}");
+    }
+}
+
+#[test]
+fn connects_envelope_is_named_unless_the_format_unwraps_it() {
+    let records = [with_value(r#"{"schema":{"type":"string"},"payload":"{}"}"#)];
+    for (format, is_named) in [(RecordFormat::plain(), true), (RecordFormat::debezium(), false)] {
+        let says = misreadings("orders", Some(&format), &["orders"], &records).concat();
+        assert_eq!(says.contains("Kafka Connect's converter"), is_named, "{says}");
+    }
+}
