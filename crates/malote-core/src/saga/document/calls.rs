@@ -240,9 +240,18 @@ impl Step {
 
     /// Whether a field decides if it or a compensation runs, or which parts it has.
     pub fn tests(&self, field: &str) -> bool {
-        let undo_comparisons = self.undo.iter().flat_map(|undo| &undo.when).flat_map(|when| when.comparisons());
-        let in_undo_conditions = undo_comparisons.flat_map(|comparison| comparison.paths()).filter_map(Path::field);
-        in_undo_conditions.chain(self.entry_reads()).any(|read| read == field)
+        self.undo_tests(field) || self.entry_reads().any(|read| read == field)
+    }
+
+    /// Whether the condition of a compensation compares a field.
+    pub fn undo_tests(&self, field: &str) -> bool {
+        let comparisons = self.undo.iter().flat_map(|undo| &undo.when).flat_map(|when| when.comparisons());
+        comparisons.flat_map(|comparison| comparison.paths()).any(|path| path.field() == Some(field))
+    }
+
+    /// Whether the command of a compensation has a field.
+    pub fn undo_sends(&self, field: &str) -> bool {
+        self.undo.iter().flat_map(|undo| undo.fields.paths()).any(|path| path.field() == Some(field))
     }
 }
 

@@ -60,7 +60,9 @@ impl Deployed {
             let (name, version) = (call.name(), today.version());
             match (document.is_real_undo(call), today.is_real_undo(today_call)) {
                 (Some(false), Some(true)) if version > document.version() => {
-                    warnings.push(format!("they will run {name}, which version {version} has added"));
+                    warnings.push(format!(
+                        "they will run {name}, which version {version} has added, but not after a rollback"
+                    ));
                 }
                 (Some(true), Some(false)) if version == document.version() => {
                     warnings.push(format!("they will no longer run {name}; restore it, or raise the version"));

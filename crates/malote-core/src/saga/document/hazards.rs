@@ -279,30 +279,46 @@ impl Pair<'_> {
         if is_stored_by_old {
             return None;
         }
-        let reader = self.reader_in_document(stage + 1, field)?;
+        let may_compensate = !self.old.model.is_final(old_stage);
+        let reader = self
+            .later_step_that_reads(stage, field)
+            .or_else(|| self.undo_that_reads(stage, field).filter(|_| may_compensate))
+            .or_else(|| {
+                let is_possible =
+                    |end| end != End::Function && (may_compensate || end != End::Status(Status::Compensated));
+                self.end_event_that_reads(field, is_possible)
+            })?;
         Some(self.hazard(field, Cause::ReturnsDiscardedResult(reader)))
     }
 
-    /// The same for an undo, after which only the undos of earlier steps and the end read the state.
+    /// The same for an undo, after which only other undos and the end read the state.
     fn discarded_undo_result(&self, field: &str) -> Option<Hazard> {
+        let Role::Undo((stage, _)) = self.new.call.role else { return None };
         if self.old.call.changes().any(|kept| kept == field) {
             return None;
         }
-        let event = self.end_event_that_reads(field, |end| end == End::Status(Status::Compensated))?;
-        Some(self.hazard(field, Cause::ReturnsDiscardedResult(event)))
+        let at_end = || self.end_event_that_reads(field, |end| end == End::Status(Status::Compensated));
+        let reader = stage.checked_sub(1).and_then(|earlier| self.undo_that_reads(earlier, field)).or_else(at_end)?;
+        Some(self.hazard(field, Cause::ReturnsDiscardedResult(reader)))
     }
 
-    /// Names a step or an end event that reads a field without a function's input. A function that reads it has its own hazard.
-    fn reader_in_document(&self, first_stage: usize, field: &str) -> Option<String> {
+    /// Names a step that reads a field without a function's input. A function that reads it has its own hazard.
+    fn later_step_that_reads(&self, stage: usize, field: &str) -> Option<String> {
         let needs_field = |step: &Step| {
             let Some((_, old)) = self.predecessor(step) else { return false };
             if step.is_function() { step.tests(field) && old.tests(field) } else { step.reads(field) }
         };
-        let mut steps = self.new.model.placed_steps();
-        if let Some((_, step)) = steps.find(|(stage, step)| *stage >= first_stage && needs_field(step)) {
-            return Some(format!("the step {:?}", step.name));
-        }
-        self.end_event_that_reads(field, |end| end != End::Function)
+        let (_, step) = self.new.model.placed_steps().find(|(other, step)| *other > stage && needs_field(step))?;
+        Some(format!("the step {:?}", step.name))
+    }
+
+    /// The same for the undos of the stages up to this one.
+    fn undo_that_reads(&self, last_stage: usize, field: &str) -> Option<String> {
+        let reads = |step: &Step| step.undo_tests(field) || (!step.is_function() && step.undo_sends(field));
+        let needs_field = |step: &Step| reads(step) && self.predecessor(step).is_some_and(|(_, old)| reads(old));
+        let (_, step) =
+            self.new.model.placed_steps().find(|(stage, step)| *stage <= last_stage && needs_field(step))?;
+        Some(format!("the undo of {:?}", step.name))
     }
 
     /// Names an event at one of these ends that has the field in both versions.

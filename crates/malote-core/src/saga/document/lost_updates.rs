@@ -82,14 +82,13 @@ pub(super) fn keep_later_updates(
     // each part has its own entry
     let whole_fields = values.keys().copied().filter(|target| !split_target(target).1);
     for field in whole_fields.filter(|field| is_set_later(field)) {
-        let result = &*values[field];
-        let is_lost = match inputs.earlier(field) {
-            Some(_) => matches!(judge(field, result, inputs), Write::LosesUpdate),
-            None => !are_equal(Some(result), inputs.scope.state.get(field)),
-        };
-        if is_lost {
+        let (result, earlier) = (&*values[field], inputs.earlier(field));
+        // two amounts that are equal may still hide an update, unless this one was set without being read
+        let is_set_already =
+            are_equal(Some(result), inputs.scope.state.get(field)) && (earlier.is_none() || is_label(result, earlier));
+        if inputs.is_change(field, result) && !is_set_already {
             return Err(format!(
-                "an undo that was to follow this one has changed `state.{field}` already, and that update would be \
+                "an undo that was to follow this one has set `state.{field}` already, and that update would be \
                  lost; skip this step with the right result"
             ));
         }

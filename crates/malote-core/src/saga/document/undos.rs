@@ -5,7 +5,7 @@
 //! version 1 would then be compensated, and keep its reservation. So a library also lists the real undos of each version.
 
 use super::{
-    Document,
+    Deployed, Document,
     calls::{Call, Role},
 };
 use serde_json::Value;
@@ -35,5 +35,30 @@ impl Document {
     pub(super) fn is_real_undo(&self, call: Call<'_>) -> Option<bool> {
         let Role::Undo(_) = call.role else { return None };
         Some(self.real_undos()?.contains(call.kind))
+    }
+}
+
+/// The steps that have a real undo in `document`, and an empty one in `other`.
+pub(super) fn lacking_in<'d>(document: &'d Document, other: &Document) -> Vec<&'d str> {
+    let is_empty_in_other =
+        |call: Call<'_>| other.model.call(call.kind).is_some_and(|call| other.is_real_undo(call) == Some(false));
+    let lacking =
+        document.model.calls().filter(|call| document.is_real_undo(*call) == Some(true) && is_empty_in_other(*call));
+    lacking.filter_map(|call| Some(call.step()?.name.as_str())).collect()
+}
+
+impl Deployed {
+    /// Warns that a rollback takes away an undo, after the higher version's step may have run for the sagas of `document`.
+    pub fn undos_lost_by_rollback(&self, document: &Document, stored: &[Document]) -> Vec<String> {
+        let Some(today) = self.versions_of(document.name()).next() else { return Vec::new() };
+        let is_higher = |other: &&Document| other.name() == today.name() && other.version() > today.version();
+        let mut warnings = Vec::new();
+        for higher in stored.iter().filter(is_higher).filter(|_| document.version() <= today.version()) {
+            let version = higher.version();
+            warnings.extend(lacking_in(higher, today).into_iter().map(|step| {
+                format!("version {version} has an undo of {step:?}, which they will not run, even if its function has run that step")
+            }));
+        }
+        warnings
     }
 }

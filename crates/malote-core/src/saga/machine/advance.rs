@@ -112,13 +112,13 @@ impl<'a, S> Transition<'a, S> {
                 self.fail_reply(at, &why);
                 self.proceed();
             }
+            // also if it is not awaited, because its dead letter was redriven
+            DecodedReply::Unreadable(why) if self.is_function(at) && !overtakers.is_empty() => {
+                self.on_reply_lost(at, direction, format!("its result is not applied: {why}"));
+            }
             DecodedReply::Unreadable(why) if self.awaits(at, direction) => {
                 self.log_leg(EntryKind::Unreadable, at, direction, Some(why.clone()));
                 self.on_reply_lost(at, direction, format!("the reply cannot be read: {why}"));
-            }
-            // its dead letter was redriven, so the reason of its failure is outdated
-            DecodedReply::Unreadable(why) if self.is_function(at) && !overtakers.is_empty() => {
-                self.fail_compensation(at, format!("the reply cannot be read: {why}"));
             }
             DecodedReply::Unreadable(_) => {
                 self.log_ignored(Some((at, direction)), IgnoredReason::Unreadable, &reply.kind)
@@ -226,10 +226,12 @@ impl<'a, S> Transition<'a, S> {
     }
     /// Asks again: the same operation in the same bytes, unless there was a definite answer.
     pub fn ask_again(&mut self, at: LegIndex, direction: Direction) {
+        // the state has the results of undos that were to follow this one
+        let keeps_input = direction == Direction::Undo && self.is_function(at) && !self.overtakers(at).is_empty();
         let request = self.request_mut(at, direction);
         if request.answer.take().is_some() {
             request.attempt += 1;
-            request.sent = None;
+            request.sent.take_if(|_| !keeps_input);
         }
         self.ask(at, direction);
     }

@@ -2,13 +2,14 @@
 
 use super::{
     running::Run,
-    versions::{first, forbidden, parse, second},
+    versions::{Change, after, first, forbidden, parse, second},
     *,
 };
 use crate::saga::{
-    Input, Status,
-    document::{Deployed, Fit, Waiver},
+    Input, SagaAction, Status,
+    document::{Deployed, Fit, Upgrade, Waiver},
 };
+use crate::{event::Message, port::AuditInfo};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
@@ -61,9 +62,59 @@ fn after_a_rollback_only_an_undo_of_the_same_kind_stands_in() {
 }
 
 #[test]
+fn an_upgrade_or_a_rollback_does_not_drop_an_undo_silently() {
+    let (real, empty) = (json!(["undo"]), json!([]));
+    for (undos, is_refused) in [(&real, false), (&empty, true)] {
+        let (from, to) = (declared(&first(), &real), declared(&second(|_| {}), undos));
+        let refusal = Upgrade::new(&from, &to).apply(&after(&["held"])).err();
+        assert_eq!(refusal.is_some_and(|why| why.contains("whose undo version 2 lacks")), is_refused);
+
+        let stored = [declared(&first(), undos), declared(&second(|_| {}), &real)];
+        let warnings = Deployed::new(&stored[..1], []).undos_lost_by_rollback(&stored[0], &stored);
+        assert_eq!(warnings.len(), usize::from(is_refused));
+    }
+}
+
+#[test]
+fn a_discarded_result_is_a_hazard_for_an_earlier_compensation_unless_it_follows_the_pivot() {
+    for (writer, stopped) in [("/steps/1", &["hold"][..]), ("/steps/1/undo/0", &["undo"]), ("/steps/3", &[])] {
+        let [old, mut new] = [first(), second(|_| {})].map(|mut it| {
+            (it["messages"]["book"], it["messages"]["cancel"]) =
+                (json!({"done": "booked"}), json!({"done": "cancelled"}));
+            let book = json!({"send": "book", "undo": [{"send": "cancel", "fields": ["coupon?"]}]});
+            it["steps"].as_array_mut().unwrap().insert(0, book);
+            it
+        });
+        new.pointer_mut(writer).unwrap()["done"] = json!(["coupon"]);
+        assert_eq!(forbidden(&Deployed::new(&[declared(&new, &Value::Null)], []), &[parse(&old)]), stopped, "{writer}");
+    }
+}
+
+#[test]
+fn a_retried_undo_gets_its_steps_result_although_another_undo_has_replaced_it() {
+    let step =
+        |name, undo| format!("{{'send':'do','name':'{name}','stuck_on_failure':true,'done':['n'],'undo':[{undo}]}}");
+    let (first, second) = (step("a", "{'send':'undo','done':['n']}"), step("b", "{'send':'undo','fields':['n']}"));
+    let document = document(&format!("{first},{second}"));
+    let mut run = Run::start(&document, "{'id':'k'}");
+    run.reply("did", "{'n':1}");
+    run.feed(Input::Act(AuditInfo { actor: "a".into(), reason: "r".into() }, SagaAction::Compensate));
+    run.reply("did", "{'n':500}");
+    let undo = run.sent.remove(0);
+    run.feed(Input::GivenUp { operation: undo.address.operation.clone(), reason: "it has failed".into() });
+    run.reply("undone", "{'n':0}");
+
+    let leg = &undo.address.operation.leg;
+    let reply = Message { kind: "did".into(), payload: r#"{"n":500}"#.into(), ..undo.message.clone() };
+    let input = document.function(leg, "undo").unwrap().with_result(&run.instance, leg, &reply, &undo.message.payload);
+    assert_eq!(input.as_deref(), Some(&br#"{"n":500}"#[..]));
+}
+
+#[test]
 fn a_discarded_result_is_a_hazard_if_a_condition_or_an_end_event_reads_it() {
-    let readers: [(fn(&mut Value), &str, &[&str]); 4] = [
+    let readers: [(Change, &str, &[&str]); 5] = [
         (|_| {}, "/steps/0", &[]),
+        (|it| it["on_end"] = json!({"compensated": {"publish": "failed", "fields": ["coupon?"]}}), "/steps/2", &[]),
         (|it| it["steps"][2]["when"] = json!({"path": "state.coupon", "eq": "a"}), "/steps/0", &["hold"]),
         (|it| it["on_end"] = json!({"completed": {"publish": "paid", "fields": ["coupon?"]}}), "/steps/0", &["hold"]),
         (
@@ -89,7 +140,7 @@ fn a_retried_undo_does_not_overwrite_the_results_of_those_that_were_to_follow_it
         ("'id'", "{'n':1}", "{'n':2}", Status::Stuck, 2),
         ("'n'", "{'n':0}", "{'n':2}", Status::Compensated, 2),
         ("'id'", "{'n':2}", "{'n':2}", Status::Compensated, 2),
-        ("'n'", "{'n':1}", "{'n':0}", Status::Compensated, 1),
+        ("'n'", "{'n':1}", "{'n':0}", Status::Stuck, 0),
     ];
     for (reads, late, other, status, n) in cases {
         let undo = format!("{{'send':'undo','fields':[{reads}],'done':['n']}}");

@@ -408,7 +408,7 @@ fn operation(step: &str) -> OperationId {
 }
 
 /// Runs the first version with so many of its inputs.
-fn after(inputs: &[&str]) -> Stored {
+pub(super) fn after(inputs: &[&str]) -> Stored {
     run(&parse(&first()), inputs)
 }
 

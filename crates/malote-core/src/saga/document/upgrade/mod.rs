@@ -17,8 +17,9 @@ use super::{
     Document, State, forecast,
     members::Members,
     model::{Model, Step},
+    undos,
 };
-use crate::saga::{Direction, Instance, Leg, Saga, Stored, restore::Hold};
+use crate::saga::{Direction, Instance, Leg, Saga, StepState, Stored, restore::Hold};
 use std::collections::BTreeSet;
 
 /// A refusal names steps and fields, but no values, so that equal causes can be grouped.
@@ -31,6 +32,8 @@ pub struct Upgrade<'d> {
     /// The fields within the state's fields, such as `lines[].price`.
     old_members: &'d Members,
     new_members: &'d Members,
+    /// The steps whose real undos the target lacks.
+    removed_undos: Vec<&'d str>,
     /// The target, compiled.
     saga: Saga<State>,
     /// See [`Self::keeping`].
@@ -44,6 +47,7 @@ impl<'d> Upgrade<'d> {
             to: &to.model,
             old_members: from.members(),
             new_members: to.members(),
+            removed_undos: undos::lacking_in(from, to),
             saga: to.saga(),
             kept_conditions: &[],
         }
@@ -85,6 +89,7 @@ impl<'d> Upgrade<'d> {
         self.leave_unbegun_stage(&mut instance);
 
         self.check_position(&instance)?;
+        self.check_undos(&instance)?;
         self.check_dropped_fields(&instance.state)?;
         self.check_new_fields(&instance.state)?;
 
@@ -145,6 +150,22 @@ impl<'d> Upgrade<'d> {
             }
         }
         Ok(())
+    }
+
+    /// A step that may have been done must keep its undo, as long as the instance can compensate.
+    fn check_undos(&self, instance: &Instance<State>) -> Check {
+        let is_final = |leg: &Leg| self.from.find(&leg.id.step).is_some_and(|(stage, _)| self.from.is_final(stage));
+        if instance.legs.iter().any(|leg| leg.state == StepState::Done && is_final(leg)) {
+            return Ok(());
+        }
+        let is_settled =
+            |leg: &Leg| matches!(leg.state, StepState::Undone | StepState::Refused { .. } | StepState::LeftOut);
+        match instance.legs.iter().find(|leg| !is_settled(leg) && self.removed_undos.contains(&&*leg.id.step)) {
+            Some(leg) => {
+                Err(format!("it has reached the step {:?}, whose undo version {} lacks", leg.id.step, self.to.version))
+            }
+            None => Ok(()),
+        }
     }
 
     fn check_conditions_confirmed(&self, instance: &Instance<State>) -> Check {
