@@ -119,6 +119,7 @@ fn bounds(PartitionState { assigned, topic_id, group, first, recent, end, .. }: 
         first,
         at_time: recent.min(end),
         end,
+        lacks_offset: group.is_none(),
         committed: Some(group.map_or(first, |group| group.offset())),
     }
 }

@@ -112,17 +112,18 @@ async fn derived_topics(
     if others.is_empty() {
         return found;
     }
-    let groups = group_names(kafka).await.unwrap_or_else(|error| {
+    let groups = groups(kafka).await.unwrap_or_else(|error| {
         tracing::warn!(target: "malote::kafka", "cannot tell which other groups belong to {group}: {}", chain(&error));
-        BTreeSet::new()
+        BTreeMap::new()
     });
     for (topic, count) in others {
         let suffix = suffix_of(&topic).unwrap_or_default();
         let own = format!("{group}{suffix}");
         let is_retry = suffix.to_ascii_lowercase().contains(RETRY);
-        let is_reader =
-            |name: &&String| **name == own || name.strip_suffix(&suffix).is_some_and(|it| groups.contains(it));
-        let readers = BTreeSet::from_iter(groups.iter().filter(is_reader).chain(is_retry.then_some(&own)));
+        // a listener that still runs belongs to another service
+        let is_stopped = |listener: &str| groups.get(listener).is_some_and(|has_members| !has_members);
+        let is_reader = |name: &&String| **name == own || name.strip_suffix(&suffix).is_some_and(is_stopped);
+        let readers = BTreeSet::from_iter(groups.keys().filter(is_reader).chain(is_retry.then_some(&own)));
         let mut derived = OtherTopic { name: topic.clone(), is_abandoned: false, offsets: Vec::new() };
         for reader in readers {
             let read = async {
@@ -145,10 +146,10 @@ async fn derived_topics(
     found
 }
 
-async fn group_names(kafka: &KafkaShared) -> Result<BTreeSet<String>, TransportError> {
+async fn groups(kafka: &KafkaShared) -> Result<BTreeMap<String, bool>, TransportError> {
     let doing = "listing the consumer groups";
     let admin = kafka.topics.admin().await?;
-    let listed = tokio::task::spawn_blocking(move || owners::group_names(&admin)).await;
+    let listed = tokio::task::spawn_blocking(move || owners::groups(&admin)).await;
     listed
         .map_err(|error| TransportError::transient(doing, error))?
         .map_err(|error| TransportError::transient(doing, error))

@@ -73,16 +73,12 @@ impl PreviousOffset {
         Some(Self { group, topic, partition, offset: *offset })
     }
 
-    /// Whether the group would now start at a record before this offset. A partition that ends before it has been recreated.
-    pub fn is_lost(&self, now: &PartitionBounds) -> bool {
-        Self::new(&self.group, now).offset < self.offset && self.offset <= now.end
-    }
-
-    /// The records after this offset that the group would get, unless it has committed a later one. The previous consumer may have
-    /// handled them after the takeover.
-    pub fn doubtful_records(&self, now: &PartitionBounds) -> u64 {
-        let start = self.offset.max(now.first);
-        if Self::new(&self.group, now).offset > start { 0 } else { (now.end - start).try_into().unwrap_or(0) }
+    /// The offset that the group must get back, if it would now start elsewhere. Without one, a client starts at the first record or
+    /// after the last. A partition that ends before this offset has been recreated.
+    pub fn to_restore(&self, now: &PartitionBounds) -> Option<i64> {
+        let is_lost =
+            if now.lacks_offset { now.first < now.end } else { Self::new(&self.group, now).offset < self.offset };
+        (is_lost && self.offset <= now.end).then_some(self.offset.max(now.first))
     }
 }
 
@@ -103,24 +99,18 @@ mod tests {
         assert!(!setting.0.starts_with(&PreviousOffset::prefix_of("led")));
     }
 
-    fn bounds(first: i64, committed: i64, end: i64) -> PartitionBounds {
-        let (topic, committed) = ("retry".into(), Some(committed));
-        PartitionBounds { topic, partition: 1, topic_id: None, first, at_time: end, end, committed }
-    }
-
     #[test]
-    fn an_offset_is_lost_only_while_the_records_before_it_exist() {
-        let is_lost = |first, committed, end| offset().is_lost(&bounds(first, committed, end));
-        assert!(is_lost(0, 0, 5) && is_lost(4, 4, 9));
-        assert!(!is_lost(0, 5, 5) && !is_lost(0, 7, 9), "it is kept");
-        assert!(!is_lost(5, 5, 5) && !is_lost(5, 2, 5), "the records are deleted");
-        assert!(!is_lost(0, 0, 2), "the topic is recreated");
-    }
-
-    #[test]
-    fn later_records_are_doubtful_unless_the_group_has_a_later_offset() {
-        let cases = [(0, 0, 5), (0, 0, 9), (0, 5, 9), (0, 7, 9), (6, 6, 9), (0, 0, 2)];
-        let counts = cases.map(|(first, committed, end)| offset().doubtful_records(&bounds(first, committed, end)));
-        assert_eq!(counts, [0, 4, 4, 0, 3, 0]);
+    fn an_offset_is_restored_only_while_the_partition_has_records() {
+        let to_restore = |first, committed: Option<i64>, end| {
+            let (lacks_offset, committed) = (committed.is_none(), committed.or(Some(first)));
+            offset().to_restore(&PartitionBounds { first, end, committed, lacks_offset, ..PartitionBounds::default() })
+        };
+        assert_eq!(
+            [to_restore(0, None, 5), to_restore(4, Some(4), 9), to_restore(6, None, 9)],
+            [Some(5), Some(5), Some(6)]
+        );
+        assert_eq!([to_restore(0, Some(5), 9), to_restore(0, Some(7), 9)], [None; 2], "it is kept");
+        assert_eq!([to_restore(5, None, 5), to_restore(5, Some(2), 5)], [None; 2], "the records are deleted");
+        assert_eq!(to_restore(0, None, 2), None, "the topic is recreated");
     }
 }

@@ -235,8 +235,8 @@ impl Builder {
     }
 
     /// Sends each event of a topic to the partition in its record header `name`, as for a reply that one instance of a caller awaits.
-    /// The value is a decimal number, or a big-endian one of four bytes. An event with any other value becomes a dead letter, and one
-    /// without the header is placed by its key. The topic's earlier keys are accepted as they are.
+    /// The value is a decimal number, or a big-endian one of four bytes. An event without the header, or with any other value,
+    /// becomes a dead letter. The topic then has no partitioner.
     pub fn partition_header(mut self, topic: impl Into<String>, name: impl Into<String>) -> Self {
         self.partition_headers.insert(topic.into(), name.into());
         self
@@ -273,13 +273,12 @@ impl Builder {
     }
 
     pub(crate) fn configured_partitioner(&self, topic: &str) -> Option<Partitioner> {
-        let beside_header = self.partition_headers.contains_key(topic).then_some(Partitioner::Java);
-        self.topic_partitioners.get(topic).copied().or(self.partitioner).or(beside_header)
+        self.topic_partitioners.get(topic).copied().or(self.partitioner)
     }
 
-    /// Whether a partitioner or a header was set for this very topic. That accepts the topic's keys as they are.
+    /// Whether the partitioner was set for this very topic. That accepts the topic's keys as they are.
     pub(crate) fn has_topic_partitioner(&self, topic: &str) -> bool {
-        self.topic_partitioners.contains_key(topic) || self.partition_headers.contains_key(topic)
+        self.topic_partitioners.contains_key(topic)
     }
 
     /// The partition count of a new topic without a setting of its own.

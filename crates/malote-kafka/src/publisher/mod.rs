@@ -26,7 +26,7 @@ mod late_records;
 mod partition_header;
 mod producer;
 
-use crate::{KafkaShared, topics::Placement};
+use crate::{KafkaShared, Partitioner, topics::Placement};
 use delivery_reports::OpenBatch;
 use first_records::{Enqueued, PendingRecord};
 use late_records::LateRecords;
@@ -72,12 +72,21 @@ impl KafkaPublisher {
         // whatever has not been enqueued when this is dropped is reported as not sent
         let (open_batch, reports) = self.producer.state.reports.open(batch.len());
         self.check_topics(&batch).await?;
+        self.check_named_partitions(&batch).await?;
         if let Some(first) = batch.iter().find(|envelope| self.partition(envelope).is_ok()) {
             self.producer.request_id(&first.topic);
         }
         self.check_timestamps(&batch).await;
         self.enqueue_batch(batch, &open_batch).await;
         Ok(reports)
+    }
+
+    /// A header may name a partition that was added since the brokers were last asked.
+    async fn check_named_partitions(&self, batch: &[Envelope]) -> Result<(), TransportError> {
+        let named = batch.iter().filter(|event| self.shared.config.configured_partition_header(&event.topic).is_some());
+        let refused = named.filter(|event| matches!(self.partition(event), Err(Report::Refused(_))));
+        let topics = BTreeSet::from_iter(refused.map(|event| event.topic.clone()));
+        self.shared.topics.refresh(&Vec::from_iter(topics)).await
     }
 
     async fn check_timestamps(&mut self, batch: &[Envelope]) {
@@ -114,6 +123,10 @@ impl KafkaPublisher {
         for topic in topics {
             let placed = match (self.shared.topics.count(topic), self.topics.get(topic)) {
                 (None, _) => Err(format!("the topic {topic:?} is missing, has no leader, or lacks the right Write")),
+                // a header places its records, so the partitioner is neither used nor stored
+                (Some(count), _) if self.shared.config.configured_partition_header(topic).is_some() => {
+                    Ok(Placement { partitioner: Partitioner::Java, partitions: count })
+                }
                 (Some(count), None) => self.shared.topics.place(topic, count, self.placements.as_deref()).await,
                 // a placement must not change while records are in flight
                 (Some(count), Some(Ok(used))) if count < used.partitions => {
@@ -184,11 +197,9 @@ impl KafkaPublisher {
         let topic = &envelope.topic;
         let placed = self.topics.get(topic).ok_or_else(|| Report::Unknown("the topic was not checked".into()))?;
         let placement = placed.as_ref().map_err(|why| Report::Unknown(why.clone()))?;
-        if let Some(name) = self.shared.config.configured_partition_header(topic)
-            && let count = self.shared.topics.count(topic).unwrap_or(placement.partitions)
-            && let Some(named) = partition_header::partition(envelope, name, count)
-        {
-            return named.map_err(Report::Refused);
+        if let Some(name) = self.shared.config.configured_partition_header(topic) {
+            let count = self.shared.topics.count(topic).unwrap_or(placement.partitions);
+            return partition_header::partition(envelope, name, count).map_err(Report::Refused);
         }
         let key = malote_core::wire::verbatim::key(envelope).unwrap_or(envelope.key.as_bytes().into());
         // the count is one of Kafka's, which fits

@@ -2,16 +2,19 @@
 
 use malote_core::{Envelope, wire};
 
-/// `None` if the event lacks the header. The error says why its value is none of the topic's `count` partitions.
-pub(super) fn partition(event: &Envelope, name: &str, count: u32) -> Option<Result<i32, String>> {
-    let mut found = None;
+/// The error says why the header names none of the topic's `count` partitions.
+pub(super) fn partition(event: &Envelope, name: &str, count: u32) -> Result<i32, String> {
+    let mut number = None;
     wire::header_bytes(event, |header, value| {
         if header == name {
-            found = Some(parse(value));
+            number = parse(value);
         }
     });
-    let number = found?.filter(|number| u32::try_from(*number).is_ok_and(|it| it < count));
-    Some(number.ok_or_else(|| format!("its header {name} names none of the {count} partitions of {}", event.topic)))
+    let number = number.ok_or_else(|| format!("it needs the record header {name}, with the number of a partition"))?;
+    match u32::try_from(number) {
+        Ok(partition) if partition < count => Ok(number),
+        _ => Err(format!("its header {name} names none of the {count} partitions of {}", event.topic)),
+    }
 }
 
 /// NestJS writes a decimal number, and Spring Kafka four bytes. Those begin with a zero for any real partition.

@@ -40,7 +40,7 @@ impl Topics {
             if layout.is_led && consumed.contains(topic) {
                 verdicts.extend(self.check_read(topic).await?);
             }
-            if layout.is_led && published.contains(topic) {
+            if layout.is_led && published.contains(topic) && self.config.configured_partition_header(topic).is_none() {
                 verdicts.extend(self.check_placement(topic, layout.count, placements).await);
             }
             if verdicts.is_empty() {

@@ -137,9 +137,13 @@ impl Topics {
     /// Asks the brokers for those of these topics that have not been checked.
     pub(crate) async fn check(&self, topics: &BTreeSet<&str>) -> Result<(), TransportError> {
         let new = topics.iter().filter(|topic| self.count(topic).is_none());
-        let new: Vec<String> = new.map(|topic| (*topic).to_owned()).collect();
-        if !new.is_empty() {
-            self.note_ready(&new, &self.layouts().await?);
+        self.refresh(&Vec::from_iter(new.map(|topic| (*topic).to_owned()))).await
+    }
+
+    /// Asks the brokers for these topics' partitions.
+    pub(crate) async fn refresh(&self, topics: &[String]) -> Result<(), TransportError> {
+        if !topics.is_empty() {
+            self.note_ready(topics, &self.layouts().await?);
         }
         Ok(())
     }

@@ -143,24 +143,20 @@ async fn a_wrong_partitioner_for_all_topics_waits_until_it_is_corrected_removed_
 async fn a_record_header_chooses_the_partition_whatever_the_topics_keys_are() {
     let Some(takeover) = Takeover::of(6, Some(0), text_key).await else { return };
     let topic = &takeover.topic;
-    assert_eq!(takeover.start("partition_header.TOPIC=to").await, None);
     let kafka = Kafka::connect(&format!("{}?partition_header.{topic}=to", takeover.bootstrap)).unwrap();
-    let ends = async || {
-        let bounds = kafka.groups().unwrap().bounds("shop", std::slice::from_ref(topic), SystemTime::now()).await;
-        BTreeMap::from_iter(bounds.unwrap().into_iter().map(|of| (of.partition, of.end)))
-    };
-    let mut expected = ends().await;
-    let values = ["1", "6", "data:application/octet-stream;base64,AAAABQ==", "-1", "2"];
-    let events = values.map(|to| envelope(topic, "order-1", 0).with_record_headers(&[("to", to)]).unwrap());
-    let reports = send(&mut kafka.publisher().await.unwrap(), events.to_vec()).await;
+    let mut publisher = kafka.placing_publisher(Some(takeover.database.placements())).await.unwrap();
+    let to = |value: &str| envelope(topic, "order-1", 0).with_record_headers(&[("to", value)]).unwrap();
+    let events =
+        vec![to("1"), to("6"), to("data:application/octet-stream;base64,AAAABQ=="), envelope(topic, "k", 0), to("2")];
+    let reports = send(&mut publisher, events).await;
     assert!(
         matches!(reports[..], [Report::Stored, Report::Refused(_), Report::Stored, Report::Refused(_), Report::Stored]),
         "{reports:?}"
     );
-    for partition in [1, 5, 2] {
-        *expected.entry(partition).or_default() += 1;
-    }
-    assert_eq!(ends().await, expected);
+    let bounds = kafka.groups().unwrap().bounds("shop", std::slice::from_ref(topic), SystemTime::now()).await.unwrap();
+    let ends = BTreeMap::from_iter(bounds.into_iter().map(|of| (of.partition, of.end)));
+    assert_eq!(Vec::from_iter(ends.into_values()), [KEYS, 1, 1, 0, 0, 1]);
+    assert!(takeover.database.stored.lock().unwrap().topics.is_empty());
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -67,5 +67,5 @@ impl GroupAdmin for Log {
 
 fn read_bounds(row: &PgRow) -> Result<PartitionBounds, sqlx::Error> {
     let (topic, partition, topic_id, first, at_time, end) = sqlx::FromRow::from_row(row)?;
-    Ok(PartitionBounds { topic, partition, topic_id, first, at_time, end, committed: None })
+    Ok(PartitionBounds { topic, partition, topic_id, first, at_time, end, committed: None, lacks_offset: false })
 }

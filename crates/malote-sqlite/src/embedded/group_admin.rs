@@ -68,7 +68,7 @@ fn bounds(log: &LogTx<'_>, topics: &str, millis: i64) -> rusqlite::Result<Vec<Pa
     let partitions = statement.query_map([topics], |row| {
         let (id, topic, partition, topic_id, end) = row.try_into()?;
         let (first, at_time) = control::search(log, id, 0..end, millis)?;
-        Ok(PartitionBounds { topic, partition, topic_id, first, at_time, end, committed: None })
+        Ok(PartitionBounds { topic, partition, topic_id, first, at_time, end, committed: None, lacks_offset: false })
     })?;
     partitions.collect()
 }

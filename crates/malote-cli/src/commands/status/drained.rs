@@ -47,7 +47,7 @@ pub(super) async fn report(
         }
         if previous.lost() > 0 {
             work.push(format!(
-                "{} of topics that only the previous consumer reads, whose records it would repeat",
+                "{} of topics that only the previous consumer reads, whose records it would repeat or miss",
                 count(previous.lost(), "expired offset")
             ));
         }

@@ -7,10 +7,7 @@ use crate::{
 use malote::inspect::Inspect;
 use malote_core::{
     chain,
-    internal::{
-        positions::{PartitionBounds, PreviousOffset},
-        text::count,
-    },
+    internal::positions::{PartitionBounds, PreviousOffset},
 };
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -65,24 +62,20 @@ impl PreviousOffsets {
     }
 
     pub(super) fn lost(&self) -> u64 {
-        self.0.iter().filter(|(stored, now)| stored.is_lost(now)).count() as u64
+        self.0.iter().filter(|(stored, now)| stored.to_restore(now).is_some()).count() as u64
     }
 
     /// Says what to restore, what is unknown, and what was checked.
     pub(super) fn advice(&self) -> Vec<String> {
         let mut lines = Vec::new();
         for (stored, now) in &self.0 {
-            let PreviousOffset { group, topic, partition, offset } = stored;
-            if stored.is_lost(now) {
-                let command = reset_command(stored, *offset);
-                lines.push(format!("stop every member of the group {group}, and restore its offset: {command}"));
-            }
-            if let records @ 1.. = stored.doubtful_records(now) {
+            let Some(offset) = stored.to_restore(now) else { continue };
+            let command = reset_command(stored, offset);
+            lines.push(format!("stop every member of the group {}, and restore its offset: {command}", stored.group));
+            if offset < now.end {
                 lines.push(format!(
-                    "the group {group} will get {} of {topic}, partition {partition}. If it has handled them after the takeover, and \
-                     Kafka has expired that offset, skip them: {}",
-                    count(records, "later record"),
-                    reset_command(stored, now.end)
+                    "records follow that offset. If the group has handled them after the takeover, use --to-offset {} instead",
+                    now.end
                 ));
             }
         }

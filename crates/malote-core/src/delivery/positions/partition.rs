@@ -132,6 +132,8 @@ pub struct PartitionBounds {
     pub end: i64,
     /// The group's offset, or `first` without one. Only on Kafka, where a group's lag begins after aborted records.
     pub committed: Option<i64>,
+    /// Whether the group has no offset. Only on Kafka, which expires them.
+    pub lacks_offset: bool,
 }
 
 impl PartitionBounds {
@@ -152,8 +154,16 @@ mod tests {
     #[test]
     fn a_stored_offset_limits_the_unhandled_range_only_if_it_refers_to_this_log() {
         let (topic, topic_id) = ("t".to_owned(), Some("new".to_owned()));
-        let bounds =
-            PartitionBounds { topic, partition: 1, topic_id, first: 10, at_time: 10, end: 20, committed: None };
+        let bounds = PartitionBounds {
+            topic,
+            partition: 1,
+            topic_id,
+            first: 10,
+            at_time: 10,
+            end: 20,
+            committed: None,
+            lacks_offset: false,
+        };
         for (topic, partition, id, offset, start) in [
             ("t", 1, Some("new"), 15, 15),
             ("t", 1, None, 20, 20),

@@ -24,6 +24,8 @@ pub const COPIED_HEADERS: &str = "malote-copied-headers";
 pub const FORWARDED: &str = "malote-forwarded";
 /// The same for each header that another program has added to one of malote's records, or has changed. It holds that header's name.
 pub const ADDED_HEADER: &str = "malote-added-header";
+/// The attribute that keeps a `partitionkey` which the record's key has replaced.
+const ORIGINAL_KEY: &str = "maloteoriginalkey";
 /// Begins the attributes of a saga's messages.
 const SAGA_ATTRIBUTES: &str = "malotesaga";
 
@@ -185,6 +187,9 @@ impl RecordFormat {
         let record_key = record.key.as_ref().and_then(|key| self.key_text(key));
         let named_key = || self.key_text(event.key.as_bytes()).filter(|_| id.is_some());
         mapped.key = record_key.or_else(named_key).unwrap_or(mapped.key);
+        if has_other_key(record, &event) && mapped.key != event.key {
+            mapped.headers.push((ORIGINAL_KEY.into(), event.key.clone()));
+        }
         if let Some(id) = &id {
             mapped.payload = self.unwrap(&event.payload);
             mapped.source = topic_source(&event.topic);
@@ -330,6 +335,11 @@ impl RecordFormat {
     fn mapped_type(&self, name: String) -> String {
         self.types.get(&name).cloned().unwrap_or(name)
     }
+}
+
+/// Whether an event's attribute `partitionkey` differs from its record's key.
+pub(super) fn has_other_key(record: &RawRecord, event: &Envelope) -> bool {
+    record.key.as_ref().and_then(|key| wire::key_text(key)).is_some_and(|key| key != event.key)
 }
 
 /// Whether malote's relay has read it from an outbox table. Releases before 0.7.0 write no mark, but a layout of their own, with the

@@ -34,7 +34,7 @@ use serde::{Deserialize, Serialize};
 use std::{sync::Arc, time::Duration};
 
 /// One for each test.
-const TOPICS: [&str; 45] = [
+const TOPICS: [&str; 46] = [
     "outbox.event.a",
     "outbox.event.b",
     "plain-records",
@@ -80,6 +80,7 @@ const TOPICS: [&str; 45] = [
     "last-handled",
     "waiting-customers",
     "overtaking-orders",
+    "other-partition-key",
 ];
 
 #[derive(Clone, Debug, Serialize, Deserialize)]

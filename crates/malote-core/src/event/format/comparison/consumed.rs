@@ -5,6 +5,7 @@ use crate::event::{
     Envelope, RawRecord, RecordFormat, RecordOffset,
     format::{
         Mapped,
+        mapping::has_other_key,
         proposal::{ID_HEADERS, TYPE_FIELDS, find_header},
         propose,
         values::{connect_value, field},
@@ -33,17 +34,14 @@ pub fn misreadings(topic: &str, format: Option<&RecordFormat>, handled: &[&str],
             keyless(&records),
             unreadable(topic, format, &plain),
         ],
-        None => vec![
-            plain.first().map(|record| without_format(topic, record)),
-            unordered(topic, &records),
-            other_keys(topic, &records),
-        ],
+        None => vec![plain.first().map(|record| without_format(topic, record)), unordered(topic, &records)],
     };
     sentences(
         topic,
         of_format.into_iter().chain([
             shared_id(&events),
             wrapped_values(&events),
+            other_keys(topic, format.is_some(), &records),
             unhandled_types(format, handled, &events),
         ]),
     )
@@ -105,16 +103,18 @@ fn unordered(topic: &str, records: &[&RawRecord]) -> Option<String> {
     })
 }
 
-fn other_keys(topic: &str, records: &[&RawRecord]) -> Option<String> {
-    let differs = |record: &&RawRecord| {
-        let record_key = record.key.as_ref().and_then(|key| wire::key_text(key));
-        record_key.is_some_and(|key| wire::decode(topic, record).is_ok_and(|event| event.key != key))
+fn other_keys(topic: &str, has_format: bool, records: &[&RawRecord]) -> Option<String> {
+    let differs = |record: &&RawRecord| wire::decode(topic, record).is_ok_and(|event| has_other_key(record, &event));
+    let consequence = match has_format {
+        true => "They are ordered only by their key, and a handler finds the attribute as `maloteoriginalkey`",
+        false => {
+            "They are ordered only by that attribute. To keep the order of their keys, give the topic the format `cloudevents`"
+        }
     };
-    records.iter().any(differs).then(|| {
-        "have an attribute `partitionkey` that differs from their key, and would be ordered by that attribute. To keep the order of \
-         their keys, give the topic the format `cloudevents`"
-            .into()
-    })
+    records
+        .iter()
+        .any(differs)
+        .then(|| format!("have an attribute `partitionkey` that differs from their key. {consequence}"))
 }
 
 fn wrapped_values(events: &[Envelope]) -> Option<String> {

@@ -155,6 +155,7 @@ fn a_cloud_event_on_a_topic_with_a_format_has_its_records_key() {
         let Mapped::Record(mapped) = format.map(&place, &records[0]) else { panic!("{format:?}") };
         let event = wire::decode("orders", &mapped.record).unwrap();
         assert_eq!(event.key, "o1", "{format:?}");
+        assert!(event.headers.contains(&("maloteoriginalkey".into(), "line-1".into())), "{format:?}");
         assert!(format.id.is_some() || (event.id, &event.source) == (original.id, &original.source), "{format:?}");
     }
 }

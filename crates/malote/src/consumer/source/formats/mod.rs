@@ -186,6 +186,8 @@ impl<S: ServiceStore> Consumer<S> {
         };
         let mistake = match mapped.other_type {
             Some(_) => self.choose_type(&mut mapped, &place.topic).err(),
+            // only its key has changed
+            None if !format.reads_plain_records() && record.payload.is_some() => None,
             None => self.skips_all(&place.topic, format),
         };
         if mapped.lacks_id {

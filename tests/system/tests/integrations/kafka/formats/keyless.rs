@@ -32,6 +32,25 @@ async fn the_format_for_cloud_events_also_keeps_the_order_of_records_without_a_k
     keep_their_order::<29>(RecordFormat::cloud_events(), 1).await;
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn cloud_events_keep_the_order_of_their_records_key_whatever_their_attribute_says() {
+    const TEST: usize = 45;
+    let Some(mail) = Mail::<Sqlite, TEST>::open().await else { return };
+    for n in 1..=5 {
+        let id = n.to_string();
+        let attributes =
+            [("ce_specversion", "1.0"), ("ce_id", &id), ("ce_source", "shop"), ("ce_type", "order.placed.v1")];
+        mail.send(&[&attributes[..], &[("ce_partitionkey", &id)]].concat(), Some(&format!(r#"{{"n":{n}}}"#))).await;
+    }
+    let service = Service::new(&mail.name, mail.store.clone(), mail.kafka.clone())
+        .effect(with(mail.calls.clone(), call::<TEST>), record_result)
+        .topic_format(TOPICS[TEST], RecordFormat::cloud_events());
+    let running = Running::spawn(Runtime::new().with(service));
+    let expected = Vec::from_iter((1..=5).flat_map(|n| [n, -n]));
+    assert_eq!(mail.calls.until(|all| all.len() == expected.len()).await, expected);
+    running.stop().await;
+}
+
 async fn keep_their_order<const TEST: usize>(format: RecordFormat, cloud_event_interval: i64) {
     let Some(mail) = Mail::<Sqlite, TEST>::open().await else { return };
     for n in 1..=20 {
