@@ -4,7 +4,7 @@ use crate::log::LoggingContext;
 use malote_core::internal::PartitionOwner;
 use rdkafka::{admin::AdminClient, error::KafkaResult};
 use std::{
-    collections::{BTreeMap, HashMap},
+    collections::{BTreeSet, HashMap},
     time::Duration,
 };
 
@@ -55,10 +55,10 @@ pub(crate) fn describe(admin: &AdminClient<LoggingContext>, group: &str, topics:
     Ok(Ownership { is_active, is_rebalancing, partitions: owners })
 }
 
-/// The groups for which the client has the right `Describe`, and whether each has members. Blocks like [`describe`].
-pub(crate) fn groups(admin: &AdminClient<LoggingContext>) -> KafkaResult<BTreeMap<String, bool>> {
+/// The groups for which the client has the right `Describe`. Blocks like [`describe`].
+pub(crate) fn group_names(admin: &AdminClient<LoggingContext>) -> KafkaResult<BTreeSet<String>> {
     let listed = admin.inner().fetch_group_list(None, QUERY_TIMEOUT)?;
-    Ok(listed.groups().iter().map(|group| (group.name().to_owned(), !group.members().is_empty())).collect())
+    Ok(listed.groups().iter().map(|group| group.name().to_owned()).collect())
 }
 
 /// Decodes a consumer protocol assignment: a version, then the partition numbers by topic.

@@ -112,18 +112,18 @@ async fn derived_topics(
     if others.is_empty() {
         return found;
     }
-    let groups = groups(kafka).await.unwrap_or_else(|error| {
+    let groups = group_names(kafka).await.unwrap_or_else(|error| {
         tracing::warn!(target: "malote::kafka", "cannot tell which other groups belong to {group}: {}", chain(&error));
-        BTreeMap::new()
+        BTreeSet::new()
     });
     for (topic, count) in others {
         let suffix = suffix_of(&topic).unwrap_or_default();
         let own = format!("{group}{suffix}");
         let is_retry = suffix.to_ascii_lowercase().contains(RETRY);
-        // a listener that still runs belongs to another service
-        let is_stopped = |listener: &str| groups.get(listener).is_some_and(|has_members| !has_members);
-        let is_reader = |name: &&String| **name == own || name.strip_suffix(&suffix).is_some_and(is_stopped);
-        let readers = BTreeSet::from_iter(groups.keys().filter(is_reader).chain(is_retry.then_some(&own)));
+        // It may be another service's. Members do not tell, because a stopped one stays until its session expires.
+        let is_reader =
+            |name: &&String| **name == own || name.strip_suffix(&suffix).is_some_and(|it| groups.contains(it));
+        let readers = BTreeSet::from_iter(groups.iter().filter(is_reader).chain(is_retry.then_some(&own)));
         let mut derived = OtherTopic { name: topic.clone(), is_abandoned: false, offsets: Vec::new() };
         for reader in readers {
             let read = async {
@@ -146,10 +146,10 @@ async fn derived_topics(
     found
 }
 
-async fn groups(kafka: &KafkaShared) -> Result<BTreeMap<String, bool>, TransportError> {
+async fn group_names(kafka: &KafkaShared) -> Result<BTreeSet<String>, TransportError> {
     let doing = "listing the consumer groups";
     let admin = kafka.topics.admin().await?;
-    let listed = tokio::task::spawn_blocking(move || owners::groups(&admin)).await;
+    let listed = tokio::task::spawn_blocking(move || owners::group_names(&admin)).await;
     listed
         .map_err(|error| TransportError::transient(doing, error))?
         .map_err(|error| TransportError::transient(doing, error))
@@ -166,7 +166,8 @@ async fn read_by(kafka: &KafkaShared, group: &str, names: Vec<String>) -> Result
     let mut found = Vec::new();
     for name in names {
         let is_abandoned = !assigned.contains(&name) && has_backlog(kafka, &name, &bounds).await;
-        let offsets = bounds.iter().filter(|of| of.topic == name).map(|of| PreviousOffset::new(group, of)).collect();
+        let offsets =
+            bounds.iter().filter(|of| of.topic == name).filter_map(|of| PreviousOffset::new(group, of)).collect();
         found.push(OtherTopic { name, is_abandoned, offsets });
     }
     Ok(found)

@@ -35,6 +35,8 @@ pub struct PreviousOffset {
     pub group: String,
     /// The topic.
     pub topic: String,
+    /// The topic's ID, if the brokers have IDs.
+    pub topic_id: Option<String>,
     /// The partition.
     pub partition: i32,
     /// The offset of the next record.
@@ -45,10 +47,11 @@ impl PreviousOffset {
     /// The prefix of these settings.
     const PREFIX: &str = "previous-offset:";
 
-    /// The offset at which a group would now start.
-    pub fn new(group: &str, now: &PartitionBounds) -> Self {
-        let offset = now.committed.unwrap_or(now.first).max(now.first);
-        Self { group: group.to_owned(), topic: now.topic.clone(), partition: now.partition, offset }
+    /// A group's present offset, if it has one.
+    pub fn new(group: &str, now: &PartitionBounds) -> Option<Self> {
+        let offset = now.committed.filter(|_| !now.lacks_offset)?.max(now.first);
+        let (topic, topic_id) = (now.topic.clone(), now.topic_id.clone());
+        Some(Self { group: group.to_owned(), topic, topic_id, partition: now.partition, offset })
     }
 
     /// The prefix of one service's settings.
@@ -63,22 +66,29 @@ impl PreviousOffset {
 
     /// Encodes the offset.
     pub fn setting(&self, service: &str) -> (String, i64) {
-        (format!("{}{}", Self::PREFIX, json!([service, self.topic, self.group, self.partition])), self.offset)
+        (
+            format!("{}{}", Self::PREFIX, json!([service, self.topic, self.group, self.partition, self.topic_id])),
+            self.offset,
+        )
     }
 
     /// Decodes a stored setting.
     pub fn of((name, offset): &(String, i64)) -> Option<Self> {
-        let (_, topic, group, partition): (String, _, _, _) =
+        let (_, topic, group, partition, topic_id): (String, _, _, _, _) =
             serde_json::from_str(name.strip_prefix(Self::PREFIX)?).ok()?;
-        Some(Self { group, topic, partition, offset: *offset })
+        Some(Self { group, topic, topic_id, partition, offset: *offset })
     }
 
     /// The offset that the group must get back, if it would now start elsewhere. Without one, a client starts at the first record or
-    /// after the last. A partition that ends before this offset has been recreated.
+    /// after the last.
     pub fn to_restore(&self, now: &PartitionBounds) -> Option<i64> {
-        let is_lost =
-            if now.lacks_offset { now.first < now.end } else { Self::new(&self.group, now).offset < self.offset };
-        (is_lost && self.offset <= now.end).then_some(self.offset.max(now.first))
+        let has_other_id = self.topic_id.as_ref().zip(now.topic_id.as_ref()).is_some_and(|(old, new)| old != new);
+        let is_recreated = has_other_id || now.end < self.offset;
+        let is_lost = match Self::new(&self.group, now) {
+            Some(present) => present.offset < self.offset,
+            None => now.first < now.end,
+        };
+        (is_lost && !is_recreated).then_some(self.offset.max(now.first))
     }
 }
 
@@ -87,7 +97,13 @@ mod tests {
     use super::*;
 
     fn offset() -> PreviousOffset {
-        PreviousOffset { group: "a\",b".into(), topic: "retry".into(), partition: 1, offset: 5 }
+        PreviousOffset {
+            group: "a\",b".into(),
+            topic: "retry".into(),
+            topic_id: Some("old".into()),
+            partition: 1,
+            offset: 5,
+        }
     }
 
     #[test]
@@ -112,5 +128,8 @@ mod tests {
         assert_eq!([to_restore(0, Some(5), 9), to_restore(0, Some(7), 9)], [None; 2], "it is kept");
         assert_eq!([to_restore(5, None, 5), to_restore(5, Some(2), 5)], [None; 2], "the records are deleted");
         assert_eq!(to_restore(0, None, 2), None, "the topic is recreated");
+        let other =
+            PartitionBounds { topic_id: Some("new".into()), end: 9, lacks_offset: true, ..PartitionBounds::default() };
+        assert_eq!(offset().to_restore(&other), None, "it is recreated, and has grown");
     }
 }

@@ -10,7 +10,8 @@ pub(super) fn partition(event: &Envelope, name: &str, count: u32) -> Result<i32,
             number = parse(value);
         }
     });
-    let number = number.ok_or_else(|| format!("it needs the record header {name}, with the number of a partition"))?;
+    let number =
+        number.ok_or_else(|| format!("its record header {name} is missing, or is not the number of a partition"))?;
     match u32::try_from(number) {
         Ok(partition) if partition < count => Ok(number),
         _ => Err(format!("its header {name} names none of the {count} partitions of {}", event.topic)),

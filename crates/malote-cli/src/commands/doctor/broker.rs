@@ -13,7 +13,11 @@ use malote::{
     topology::ServiceTopology,
 };
 use malote_core::{TopicRetention, internal::StoredPlacements};
-use std::{collections::BTreeMap, sync::Arc, time::Duration};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+    time::Duration,
+};
 
 /// Longer than the transport's own timeouts, whose errors name the cause.
 pub const TIMEOUT: Duration = Duration::from_secs(15);
@@ -65,9 +69,11 @@ async fn check_previous_consumer(transport: &dyn Transport, service: &str, consu
     };
     let mut warnings = Vec::new();
     for topic in previous.other_topics {
+        let groups = BTreeSet::from_iter(topic.offsets.iter().map(|offset| offset.group.as_str()));
+        let readers = if groups.is_empty() { service.to_owned() } else { Vec::from_iter(groups).join(" and ") };
         warnings.push(format!(
-            "the group's previous consumer reads {}, but this service does not. Unless that program keeps running, it must finish \
-             that topic",
+            "{} is read by {readers}, but not by this service. If that is the program which it replaces, that must finish the \
+             topic, and all its groups must be empty before this service starts",
             topic.name
         ));
     }

@@ -188,6 +188,7 @@ impl RecordFormat {
         let named_key = || self.key_text(event.key.as_bytes()).filter(|_| id.is_some());
         mapped.key = record_key.or_else(named_key).unwrap_or(mapped.key);
         if has_other_key(record, &event) && mapped.key != event.key {
+            mapped.headers.retain(|(name, _)| name != ORIGINAL_KEY);
             mapped.headers.push((ORIGINAL_KEY.into(), event.key.clone()));
         }
         if let Some(id) = &id {

@@ -184,10 +184,11 @@ impl<S: ServiceStore> Consumer<S> {
             Mapped::Record(mapped) => mapped,
             other => return other,
         };
+        let is_tombstone = record.payload.is_none() && format.type_of_tombstones().is_some();
         let mistake = match mapped.other_type {
             Some(_) => self.choose_type(&mut mapped, &place.topic).err(),
             // only its key has changed
-            None if !format.reads_plain_records() && record.payload.is_some() => None,
+            None if !format.reads_plain_records() && !is_tombstone => None,
             None => self.skips_all(&place.topic, format),
         };
         if mapped.lacks_id {
