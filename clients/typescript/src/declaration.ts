@@ -104,7 +104,10 @@ export class Registry<Route extends Subscription> {
   /** The documents as text, which keeps their integers exact. */
   readonly sagas = new Map<string, string>();
   readonly #versions = new Versions<Route>();
-  readonly #definitions = new Map<string, Pick<Saga<never, unknown>, "name" | "version" | "nestedSchema" | "realUndos">>();
+  readonly #definitions = new Map<
+    string,
+    Pick<Saga<never, unknown>, "name" | "version" | "nestedSchema" | "realUndos">
+  >();
   #json: Buffer | undefined;
   /** The member `saga_states` as text, which is empty if there is none. */
   #states: string | undefined;
