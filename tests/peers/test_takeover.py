@@ -5,6 +5,7 @@ from uuid import uuid4
 import psycopg
 import pytest
 from confluent_kafka import Producer
+from confluent_kafka.admin import AdminClient
 
 from processes import TIMEOUT_SECONDS
 from servers import KAFKA, PARTITIONS, Topic, create_database, unique
@@ -55,7 +56,9 @@ def test_a_partition_without_the_old_consumers_offset_is_reported(malote: Malote
         assert tx.execute("SELECT kind FROM malote.incident").fetchall() == [("history-read",)]
 
 
-@pytest.mark.parametrize(("group_suffix", "suffix"), [("", "-retry"), ("-dlt", "-dlt"), (".second-retry", "-retry")])
+@pytest.mark.parametrize(
+    ("group_suffix", "suffix"), [("-retry", "-retry"), ("-dlt", "-dlt"), (".second-retry", "-retry")]
+)
 def test_a_service_is_not_drained_if_a_retry_topic_has_lost_its_offset(
     malote: Malote, group_suffix: str, suffix: str
 ) -> None:
@@ -70,8 +73,10 @@ def test_a_service_is_not_drained_if_a_retry_topic_has_lost_its_offset(
         handler.effects(records=1)
     assert malote.is_drained(handler)
 
-    # as after an expiry, the group would start at the first record
     retries.rewind(group + group_suffix)
+    assert malote.is_drained(handler), "an offset that was moved has not expired"
+    admin = AdminClient({"bootstrap.servers": KAFKA})
+    admin.delete_consumer_groups([group + group_suffix])[group + group_suffix].result(TIMEOUT_SECONDS)
     assert not malote.is_drained(handler)
     retries.commit(group + group_suffix, {PARTITIONS - 1: 1})
     assert malote.is_drained(handler)

@@ -59,11 +59,6 @@ impl PreviousOffset {
         format!("{}[{},", Self::PREFIX, json!(service))
     }
 
-    /// The prefix of one service's settings for a topic.
-    pub fn prefix_of_topic(service: &str, topic: &str) -> String {
-        format!("{}{},", Self::prefix_of(service), json!(topic))
-    }
-
     /// Encodes the offset.
     pub fn setting(&self, service: &str) -> (String, i64) {
         (
@@ -79,16 +74,10 @@ impl PreviousOffset {
         Some(Self { group, topic, topic_id, partition, offset: *offset })
     }
 
-    /// The offset that the group must get back, if it would now start elsewhere. Without one, a client starts at the first record or
-    /// after the last.
-    pub fn to_restore(&self, now: &PartitionBounds) -> Option<i64> {
+    /// Whether this is an offset in that partition, and not in one of an earlier topic with its name.
+    pub fn is_in(&self, now: &PartitionBounds) -> bool {
         let has_other_id = self.topic_id.as_ref().zip(now.topic_id.as_ref()).is_some_and(|(old, new)| old != new);
-        let is_recreated = has_other_id || now.end < self.offset;
-        let is_lost = match Self::new(&self.group, now) {
-            Some(present) => present.offset < self.offset,
-            None => now.first < now.end,
-        };
-        (is_lost && !is_recreated).then_some(self.offset.max(now.first))
+        self.topic == now.topic && self.partition == now.partition && !has_other_id && self.offset <= now.end
     }
 }
 
@@ -107,29 +96,20 @@ mod tests {
     }
 
     #[test]
-    fn a_stored_offset_is_read_again_and_belongs_to_one_service_and_topic() {
+    fn a_stored_offset_is_read_again_and_belongs_to_one_service() {
         let setting = offset().setting("ledger");
         assert_eq!(PreviousOffset::of(&setting), Some(offset()));
-        assert!(setting.0.starts_with(&PreviousOffset::prefix_of_topic("ledger", "retry")));
-        assert!(!setting.0.starts_with(&PreviousOffset::prefix_of_topic("ledger", "re")));
+        assert!(setting.0.starts_with(&PreviousOffset::prefix_of("ledger")));
         assert!(!setting.0.starts_with(&PreviousOffset::prefix_of("led")));
     }
 
     #[test]
-    fn an_offset_is_restored_only_while_the_partition_has_records() {
-        let to_restore = |first, committed: Option<i64>, end| {
-            let (lacks_offset, committed) = (committed.is_none(), committed.or(Some(first)));
-            offset().to_restore(&PartitionBounds { first, end, committed, lacks_offset, ..PartitionBounds::default() })
+    fn an_offset_is_not_in_a_recreated_topic() {
+        let is_in = |id: Option<&str>, end| {
+            let (topic, topic_id) = ("retry".into(), id.map(str::to_owned));
+            offset().is_in(&PartitionBounds { topic, topic_id, partition: 1, end, ..PartitionBounds::default() })
         };
-        assert_eq!(
-            [to_restore(0, None, 5), to_restore(4, Some(4), 9), to_restore(6, None, 9)],
-            [Some(5), Some(5), Some(6)]
-        );
-        assert_eq!([to_restore(0, Some(5), 9), to_restore(0, Some(7), 9)], [None; 2], "it is kept");
-        assert_eq!([to_restore(5, None, 5), to_restore(5, Some(2), 5)], [None; 2], "the records are deleted");
-        assert_eq!(to_restore(0, None, 2), None, "the topic is recreated");
-        let other =
-            PartitionBounds { topic_id: Some("new".into()), end: 9, lacks_offset: true, ..PartitionBounds::default() };
-        assert_eq!(offset().to_restore(&other), None, "it is recreated, and has grown");
+        assert!(is_in(Some("old"), 5) && is_in(None, 9));
+        assert!(!is_in(Some("new"), 9) && !is_in(None, 2));
     }
 }

@@ -15,9 +15,41 @@ use std::{
     time::SystemTime,
 };
 
-/// The offsets that were stored at the takeover, each with its partition's present state.
+/// The partitions of the topics for which offsets were stored at the takeover.
 #[derive(Default)]
-pub(super) struct PreviousOffsets(Vec<(PreviousOffset, PartitionBounds)>);
+pub(super) struct PreviousOffsets(Vec<Partition>);
+
+struct Partition {
+    group: String,
+    now: PartitionBounds,
+    /// The group's offset at the takeover, if it had one.
+    stored: Option<i64>,
+}
+
+impl Partition {
+    /// Without an offset, a client starts at the first record or after the last. One that is present may have been moved on purpose.
+    fn needs_offset(&self) -> bool {
+        self.now.lacks_offset && self.now.first < self.now.end
+    }
+
+    fn advice(&self) -> Vec<String> {
+        let Self { group, now: PartitionBounds { topic, partition, first, end, .. }, stored } = self;
+        let offset = stored.unwrap_or(*first).max(*first);
+        let state = if stored.is_some() { "has lost its offset" } else { "has no offset, and none is stored" };
+        let mut lines = vec![format!(
+            "the group {group} {state} for partition {partition} of {topic}. If that group belongs to the previous consumer, stop its \
+             members, and run: kafka-consumer-groups.sh --bootstrap-server BROKER --group {} --topic {topic}:{partition} \
+             --reset-offsets --to-offset {offset} --execute",
+            quoted(group)
+        )];
+        if offset < *end {
+            lines.push(format!(
+                "it then gets the records from that offset on. If it has handled those, use --to-offset {end}"
+            ));
+        }
+        lines
+    }
+}
 
 impl PreviousOffsets {
     pub(super) async fn add(
@@ -52,51 +84,31 @@ impl PreviousOffsets {
         for (group, offsets) in by_group {
             let topics = BTreeSet::from_iter(offsets.iter().map(|stored| stored.topic.clone()));
             let bounds = admin.bounds(&group, &Vec::from_iter(topics), SystemTime::now()).await?;
-            for stored in offsets {
-                // its topic may have been deleted
-                let now = bounds.iter().find(|now| now.topic == stored.topic && now.partition == stored.partition);
-                self.0.extend(now.map(|now| (stored, now.clone())));
-            }
+            self.0.extend(bounds.into_iter().map(|now| {
+                let stored = offsets.iter().find(|stored| stored.is_in(&now)).map(|stored| stored.offset);
+                Partition { group: group.clone(), now, stored }
+            }));
         }
         Ok(())
     }
 
     pub(super) fn lost(&self) -> u64 {
-        self.0.iter().filter(|(stored, now)| stored.to_restore(now).is_some()).count() as u64
+        self.0.iter().filter(|partition| partition.needs_offset() && partition.stored.is_some()).count() as u64
     }
 
     /// Says what to restore, what is unknown, and what was checked.
     pub(super) fn advice(&self) -> Vec<String> {
-        let mut lines = Vec::new();
-        for (stored, now) in &self.0 {
-            let Some(offset) = stored.to_restore(now) else { continue };
-            let command = reset_command(stored, offset);
-            lines.push(format!("stop every member of the group {}, and restore its offset: {command}", stored.group));
-            if offset < now.end {
-                lines.push(format!(
-                    "records follow that offset. If the group has handled them after the takeover, use --to-offset {} instead",
-                    now.end
-                ));
-            }
-        }
+        let mut lines = Vec::from_iter(self.0.iter().filter(|it| it.needs_offset()).flat_map(Partition::advice));
         let checked =
-            BTreeSet::from_iter(self.0.iter().map(|(it, _)| format!("{} in the group {}", it.topic, it.group)));
+            BTreeSet::from_iter(self.0.iter().map(|it| format!("{} in the group {}", it.now.topic, it.group)));
         lines.push(match Vec::from_iter(checked).join(", ") {
             none if none.is_empty() => {
                 "no topic is known that only the next consumer reads. If it has one, check its offsets".into()
             }
             checked => format!(
-                "checked the offsets of {checked}. If only the next consumer reads another topic, check those too"
+                "looked for expired offsets of {checked}. If only the next consumer reads another topic, check that too"
             ),
         });
         lines
     }
-}
-
-fn reset_command(PreviousOffset { group, topic, partition, .. }: &PreviousOffset, offset: i64) -> String {
-    format!(
-        "kafka-consumer-groups.sh --bootstrap-server BROKER --group {} --topic {topic}:{partition} --reset-offsets --to-offset {offset} \
-         --execute",
-        quoted(group)
-    )
 }

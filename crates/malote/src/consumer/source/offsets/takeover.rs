@@ -7,7 +7,7 @@ use malote_core::{
         GroupOffset, Incident, IncidentKind, InternalStore,
         operator::Operator,
         pattern,
-        positions::{PreviousConsumer, PreviousOffset, StartPosition},
+        positions::{PreviousConsumer, StartPosition},
     },
 };
 use std::ops::ControlFlow;
@@ -61,13 +61,10 @@ impl<S: ServiceStore> Consumer<S> {
     /// `malote status --drained` compares them with Kafka's before a return.
     async fn save_previous_offsets(&self, previous: &PreviousConsumer) -> ControlFlow<()> {
         let service = &*self.service.name;
-        for topic in &previous.other_topics {
-            let prefix = PreviousOffset::prefix_of_topic(service, &topic.name);
-            let settings = Vec::from_iter(topic.offsets.iter().map(|offset| offset.setting(service)));
-            // the offsets of an earlier takeover stay if Kafka has expired them since
-            if !settings.is_empty() {
-                self.retry_statement(|| Box::pin(self.service.store.keep_settings(&prefix, &settings))).await?;
-            }
+        // one at a time, so that those of an earlier takeover stay if Kafka has expired them since
+        for offset in previous.other_topics.iter().flat_map(|topic| &topic.offsets) {
+            let setting = [offset.setting(service)];
+            self.retry_statement(|| Box::pin(self.service.store.keep_settings(&setting[0].0, &setting))).await?;
         }
         ControlFlow::Continue(())
     }
