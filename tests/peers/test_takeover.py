@@ -73,10 +73,12 @@ def test_a_service_is_not_drained_if_a_retry_topic_has_lost_its_offset(
         handler.effects(records=1)
     assert malote.is_drained(handler)
 
+    # a further listener's group may be another service's, and is only named
+    is_own_group = group_suffix == suffix
     retries.rewind(group + group_suffix)
-    assert malote.is_drained(handler), "an offset that was moved has not expired"
+    assert malote.is_drained(handler) != is_own_group
     admin = AdminClient({"bootstrap.servers": KAFKA})
     admin.delete_consumer_groups([group + group_suffix])[group + group_suffix].result(TIMEOUT_SECONDS)
-    assert not malote.is_drained(handler)
+    assert malote.is_drained(handler) != is_own_group
     retries.commit(group + group_suffix, {PARTITIONS - 1: 1})
     assert malote.is_drained(handler)

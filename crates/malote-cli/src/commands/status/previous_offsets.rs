@@ -22,24 +22,32 @@ pub(super) struct PreviousOffsets(Vec<Partition>);
 struct Partition {
     group: String,
     now: PartitionBounds,
+    /// Whether the group is named after the service. Any other may be a further listener's, or another service's.
+    is_own_group: bool,
     /// The group's offset at the takeover, if it had one.
     stored: Option<i64>,
 }
 
 impl Partition {
-    /// Without an offset, a client starts at the first record or after the last. One that is present may have been moved on purpose.
-    fn needs_offset(&self) -> bool {
-        self.now.lacks_offset && self.now.first < self.now.end
+    /// Without an offset, a client starts at the first record or after the last.
+    fn is_in_doubt(&self) -> bool {
+        match PreviousOffset::new(&self.group, &self.now) {
+            Some(present) => self.stored.is_some_and(|stored| present.offset < stored),
+            None => self.now.first < self.now.end,
+        }
     }
 
     fn advice(&self) -> Vec<String> {
-        let Self { group, now: PartitionBounds { topic, partition, first, end, .. }, stored } = self;
+        let Self { group, now: PartitionBounds { topic, partition, first, end, .. }, is_own_group, stored } = self;
         let offset = stored.unwrap_or(*first).max(*first);
-        let state = if stored.is_some() { "has lost its offset" } else { "has no offset, and none is stored" };
+        let state = if stored.is_some() { "has lost the offset that it had at the takeover" } else { "has no offset" };
+        let condition = match is_own_group {
+            true => "Stop its members",
+            false => "Leave it alone if it is another service's. If it is the previous consumer's, stop its members",
+        };
         let mut lines = vec![format!(
-            "the group {group} {state} for partition {partition} of {topic}. If that group belongs to the previous consumer, stop its \
-             members, and run: kafka-consumer-groups.sh --bootstrap-server BROKER --group {} --topic {topic}:{partition} \
-             --reset-offsets --to-offset {offset} --execute",
+            "the group {group} {state} for partition {partition} of {topic}. {condition}, and run: kafka-consumer-groups.sh \
+             --bootstrap-server BROKER --group {} --topic {topic}:{partition} --reset-offsets --to-offset {offset} --execute",
             quoted(group)
         )];
         if offset < *end {
@@ -86,19 +94,21 @@ impl PreviousOffsets {
             let bounds = admin.bounds(&group, &Vec::from_iter(topics), SystemTime::now()).await?;
             self.0.extend(bounds.into_iter().map(|now| {
                 let stored = offsets.iter().find(|stored| stored.is_in(&now)).map(|stored| stored.offset);
-                Partition { group: group.clone(), now, stored }
+                let mut suffixes = consumers.iter().filter_map(|consumer| group.strip_prefix(consumer.as_str()));
+                let is_own_group = suffixes.any(|suffix| now.topic.ends_with(suffix));
+                Partition { group: group.clone(), now, is_own_group, stored }
             }));
         }
         Ok(())
     }
 
     pub(super) fn lost(&self) -> u64 {
-        self.0.iter().filter(|partition| partition.needs_offset() && partition.stored.is_some()).count() as u64
+        self.0.iter().filter(|it| it.is_own_group && it.stored.is_some() && it.is_in_doubt()).count() as u64
     }
 
     /// Says what to restore, what is unknown, and what was checked.
     pub(super) fn advice(&self) -> Vec<String> {
-        let mut lines = Vec::from_iter(self.0.iter().filter(|it| it.needs_offset()).flat_map(Partition::advice));
+        let mut lines = Vec::from_iter(self.0.iter().filter(|it| it.is_in_doubt()).flat_map(Partition::advice));
         let checked =
             BTreeSet::from_iter(self.0.iter().map(|it| format!("{} in the group {}", it.now.topic, it.group)));
         lines.push(match Vec::from_iter(checked).join(", ") {
