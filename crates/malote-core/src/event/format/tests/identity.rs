@@ -50,7 +50,10 @@ fn copied_attributes_are_ignored() {
         let plain = record("o1", &copied[2..], Some("{}"));
         assert_eq!(mapped(&format, 7, &cloud_event(&copied)), mapped(&format, 7, &plain));
     }
-    assert_eq!(RecordFormat::cloud_events().map(&at(7), &cloud_event(&copied)), Mapped::Unchanged);
+    // except by the format for CloudEvents, which takes only the key from the record
+    let original = wire::decode("orders", &cloud_event(&copied)).unwrap();
+    let read = event(&RecordFormat::cloud_events(), &cloud_event(&copied));
+    assert_eq!((read.id, read.source, read.kind, &*read.key), (original.id, original.source, original.kind, "o1"));
 }
 
 #[test]
