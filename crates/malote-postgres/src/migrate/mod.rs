@@ -97,7 +97,7 @@ const LOCKS: &[(i32, Lock)] = &[
     (39, Exclusive("idempotency parked operation saga_definition saga saga_cancellation dead")),
     (39, Exclusive("release registration store_identity")),
     (40, Exclusive("saga_document operation saga")),
-    (41, Exclusive("saga saga_signal")),
+    (41, Exclusive("saga saga_document saga_signal")),
 ];
 
 /// The version of the tables that this library knows.
