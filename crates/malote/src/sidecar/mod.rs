@@ -14,11 +14,13 @@
 //! stops the consumer while the application is down. docs/design/sidecar.md has the reasons.
 //!
 //! `tasks/coordinator.rs` runs the application's sagas. For steps that are the application's own functions, `functions.rs` completes the
-//! request, `versions.rs` withholds it if the function does not fit the saga's version, and `runs.rs` joins consecutive steps in one
-//! request.
+//! request, `versions.rs` and `added_undos.rs` withhold it if the function does not fit the saga's version, and `runs.rs` joins
+//! consecutive steps in one request.
 
 #![cfg_attr(not(feature = "postgres"), allow(dead_code))]
 
+#[cfg(feature = "postgres")]
+mod added_undos;
 mod declared;
 #[cfg(feature = "postgres")]
 mod functions;

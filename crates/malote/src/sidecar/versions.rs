@@ -12,6 +12,7 @@
 //! | older and unsafe | is left to a running release of the order's version. If there is none, it is not called, and the saga becomes stuck |
 //! | newer, as in a rolling deployment | is left to the newer release. If that is gone, as after a rollback, a compatible function runs here |
 
+use super::added_undos::AddedUndos;
 use crate::{context::ServiceContext, outbox::Outbox};
 use malote_core::{
     Envelope, StoreError,
@@ -41,6 +42,7 @@ pub(super) struct Versions {
     outbox: Outbox<Postgres>,
     /// The saga versions whose functions the application has.
     deployed: Deployed,
+    added_undos: AddedUndos,
     /// The JSON definition of each stored version. They never change.
     documents: Mutex<Arc<[Document]>>,
     /// Cached comparisons, by version and message type. A type belongs to one saga definition, so the key needs no name.
@@ -63,6 +65,7 @@ impl Versions {
         Self {
             service: service.name.clone(),
             outbox: service.outbox(),
+            added_undos: AddedUndos::new(service.outbox(), deployed.clone()),
             deployed,
             documents: Mutex::default(),
             fits: Mutex::default(),
@@ -83,14 +86,42 @@ impl Versions {
     /// Judges one of the service's own messages. That is a command, which has an `address`, or the event that ends a saga.
     /// The address names the command's saga.
     pub(super) async fn judge(&self, event: &Envelope, address: Option<&Address>) -> Result<Verdict, StoreError> {
+        let verdict = self.compare_versions(event, address).await?;
+        let (Verdict::Run(_), Some(Address { definition: saga, version, operation, .. })) = (&verdict, address) else {
+            return Ok(verdict);
+        };
+        let Some(document) = self.document(saga, *version).await? else { return Ok(verdict) };
+        self.added_undos.record(&document, &event.kind, operation).await?;
+        let Some(needed) = self.added_undos.needed(&document, &event.kind, operation).await? else {
+            return Ok(verdict);
+        };
+        if Releases::of(&self.releases().await?, &self.service).runs_version(saga, needed) {
+            return Ok(Verdict::Lacking(needed, self.recheck_delay(event)));
+        }
+        Ok(Verdict::Unsafe(format!(
+            "version {needed} may have run this step, and has an undo for it that this release lacks. Deploy that version again and \
+             retry. If the step has left nothing to undo, skip it, or add a waiver for `undo:{}`",
+            operation.leg.step
+        )))
+    }
+
+    fn age(&self, event: &Envelope) -> Duration {
+        (self.outbox.clock().now() - event.time).to_std().unwrap_or_default()
+    }
+
+    fn recheck_delay(&self, event: &Envelope) -> Duration {
+        (self.age(event) / 4).clamp(MIN_RECHECK, MAX_RECHECK)
+    }
+
+    async fn compare_versions(&self, event: &Envelope, address: Option<&Address>) -> Result<Verdict, StoreError> {
         let Some((saga, sent_as)) = self.version_to_check(event, address) else { return Ok(Verdict::Run(None)) };
         let instance = self.load_if_other_version(saga, sent_as, address).await?;
         let version = instance.as_ref().map_or(sent_as, |instance| instance.version);
         // without a stored document, there is nothing to compare
         let Some(document) = self.document(saga, version).await? else { return Ok(Verdict::Run(None)) };
         let stored = self.documents.lock().await.clone();
-        let age = (self.outbox.clock().now() - event.time).to_std().unwrap_or_default();
-        let left_to_other_release = Verdict::Lacking(version, (age / 4).clamp(MIN_RECHECK, MAX_RECHECK));
+        let age = self.age(event);
+        let left_to_other_release = Verdict::Lacking(version, self.recheck_delay(event));
         if let Some(instance) = &instance
             && let Some(hazard) = self.deployed.missed_signal_field(&document, &event.kind, instance)
         {

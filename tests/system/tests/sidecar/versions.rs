@@ -204,6 +204,52 @@ async fn a_renamed_member_is_found_by_the_stored_schemas() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn after_a_rollback_an_empty_undo_is_withheld_only_if_the_newer_release_has_run_its_step() {
+    let Some(mut scene) = Scene::start(&["--command", "charge", "--command", "tax"]).await else { return };
+    // `tax` is the undo of `charge`
+    let deploy = async |scene: &mut Scene, version: u32, real_undos: &[&str]| {
+        let charge = json!({"send": "charge", "stuck_on_failure": true, "undo": [{"send": "tax", "fields": ["n"]}]});
+        let document = json!({
+            "saga": "job", "version": version, "key": "n", "state": {"n": "integer"},
+            "messages": {"charge": {"done": "charge.done"}, "tax": {"done": "tax.done"}},
+            "steps": [{"wait": "yes", "within": "1h"}, charge, {"wait": "never", "within": "1h"}],
+        });
+        let answers =
+            ["charge", "tax"].map(|kind| json!({"type": kind, "done": format!("{kind}.done"), "transactional": true}));
+        let states = json!({"job": {version.to_string(): {"x-malote-undos": real_undos}}});
+        scene.terminate().await;
+        let declaration = json!({"service": "app", "answers": answers, "sagas": [document], "saga_states": states});
+        scene.declare("declaration = 'job.json'", &declaration);
+        scene.fleet.restart(0);
+        scene.fleet.ready(0).await;
+    };
+    let charge = async |scene: &mut Scene, n| {
+        scene.approve(n).await;
+        scene.run_function("charge", "{}").await;
+        scene.until_rows("SELECT what FROM malote.saga_log WHERE leg = 'charge' AND what = 'done'", n as usize).await;
+    };
+    deploy(&mut scene, 1, &[]).await;
+    scene.start_job(1).await;
+    scene.start_job(2).await;
+    charge(&mut scene, 1).await;
+    scene.execute("UPDATE malote.saga_log SET at = at - interval '1 minute'").await;
+    deploy(&mut scene, 2, &["tax"]).await;
+    charge(&mut scene, 2).await;
+
+    deploy(&mut scene, 1, &[]).await;
+    assert!(scene.ask("cancel_saga('app', 'job', '2', 'too dear')").await);
+    scene.until_saga("key = '2' AND status = 'stuck'").await;
+    assert!(scene.operate("saga show 2").1.contains("version 2 may have run this step"));
+    assert!(scene.ask("cancel_saga('app', 'job', '1', 'too dear')").await);
+    assert_eq!(scene.run_function("tax", "{}").await, json!(["1", {"n": 1}]));
+    scene.until_saga("key = '1' AND status = 'compensated'").await;
+
+    deploy(&mut scene, 2, &["tax"]).await;
+    assert_eq!(scene.operate("saga retry --stuck --actor test --reason deployed --yes").0, 0);
+    assert_eq!(scene.run_function("tax", "{}").await, json!(["1", {"n": 2}]));
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn an_upgrade_keeps_the_result_of_a_condition_function_only_on_request() {
     let sagas = [1, 2].map(|version| {
         let mut document = order(1);

@@ -141,20 +141,24 @@ impl Deployed {
         let call = document.model.call(kind)?;
         let mut hazards = self.hazards(document, stored).into_iter();
         let waived = hazards.find(|hazard| {
-            let is_unnamed = self.waivers_of(document, hazard).all(|waiver| waiver.versions.is_empty());
+            let is_unnamed = self.waivers_of(document, &hazard.field).all(|waiver| waiver.versions.is_empty());
             hazard.forbids(call) && !hazard.is_tolerated && self.is_waived(document, hazard) && is_unnamed
         })?;
         Some(waived.field)
     }
 
     fn is_waived(&self, document: &Document, hazard: &Hazard) -> bool {
-        self.waivers_of(document, hazard).next().is_some()
+        self.waives(document, &hazard.field)
     }
 
-    fn waivers_of(&self, document: &Document, hazard: &Hazard) -> impl Iterator<Item = &Waiver> {
+    pub(super) fn waives(&self, document: &Document, field: &str) -> bool {
+        self.waivers_of(document, field).next().is_some()
+    }
+
+    fn waivers_of(&self, document: &Document, field: &str) -> impl Iterator<Item = &Waiver> {
         self.waivers.iter().filter(move |waiver| {
             let has_version = waiver.versions.is_empty() || waiver.versions.contains(&document.version());
-            waiver.saga == document.name() && waiver.field == hazard.field && has_version
+            waiver.saga == document.name() && waiver.field == field && has_version
         })
     }
 
@@ -267,6 +271,12 @@ impl Deployed {
     /// Whether this release has only lower versions.
     fn is_behind(&self, document: &Document) -> bool {
         self.highest(document.name()).is_some_and(|highest| highest < document.version())
+    }
+
+    /// The declared version and the call whose function answers a call, whether it is the saga's own or a substitute.
+    pub(super) fn answering<'d>(&'d self, document: &Document, call: Call<'d>) -> Option<(&'d Document, Call<'d>)> {
+        let own = || self.versions_of(document.name()).find(|declared| declared.version() == document.version());
+        self.substitute(document, call).or_else(|| Some((own()?, call)))
     }
 
     /// The function of another version that the client libraries run for a call: that of the highest version which has

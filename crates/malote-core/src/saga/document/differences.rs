@@ -55,14 +55,11 @@ impl Deployed {
         let declared = self.versions_of(document.name()).find(|declared| declared.version() == document.version());
         let (mut warnings, mut unknown) = (Vec::new(), Vec::new());
         for call in document.model.calls() {
-            let own = declared.map(|declared| (declared, call));
-            let Some((today, today_call)) = self.substitute(document, call).or(own) else { continue };
+            let Some((today, today_call)) = self.answering(document, call) else { continue };
             let (name, version) = (call.name(), today.version());
             match (document.is_real_undo(call), today.is_real_undo(today_call)) {
                 (Some(false), Some(true)) if version > document.version() => {
-                    warnings.push(format!(
-                        "they will run {name}, which version {version} has added, but not after a rollback"
-                    ));
+                    warnings.push(format!("they will run {name}, which version {version} has added"));
                 }
                 (Some(true), Some(false)) if version == document.version() => {
                     warnings.push(format!("they will no longer run {name}; restore it, or raise the version"));

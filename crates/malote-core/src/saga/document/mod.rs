@@ -17,6 +17,7 @@
 //!
 //! Values stay JSON text (`json.rs`), so numbers keep their digits, and only what a path enters is parsed.
 
+mod added_undos;
 mod branch;
 mod calls;
 mod check;
@@ -55,6 +56,7 @@ mod upgrade;
 mod value;
 mod warnings;
 
+pub use added_undos::AddedUndo;
 pub use deployed::{Deployed, Fit, Options, Waiver};
 pub use forecast::Upcoming;
 pub use functions::Function;

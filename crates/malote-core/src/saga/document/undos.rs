@@ -56,7 +56,8 @@ impl Deployed {
         for higher in stored.iter().filter(is_higher).filter(|_| document.version() <= today.version()) {
             let version = higher.version();
             warnings.extend(lacking_in(higher, today).into_iter().map(|step| {
-                format!("version {version} has an undo of {step:?}, which they will not run, even if its function has run that step")
+                format!("version {version} has an undo of {step:?}, which this release lacks. They become stuck at that undo if \
+                     version {version} has run the step")
             }));
         }
         warnings
