@@ -48,7 +48,7 @@ pub(super) async fn report(
         if previous.lost() > 0 {
             work.push(format!(
                 "{} of topics that only the previous consumer reads, whose records it would repeat or miss",
-                count(previous.lost(), "expired offset")
+                count(previous.lost(), "expired or lowered offset")
             ));
         }
         if !work.is_empty() {

@@ -38,21 +38,22 @@ impl Partition {
     }
 
     fn advice(&self) -> Vec<String> {
-        let Self { group, now: PartitionBounds { topic, partition, first, end, .. }, is_own_group, stored } = self;
+        let Self { group, now: PartitionBounds { topic, partition, first, end, .. }, stored, .. } = self;
         let offset = stored.unwrap_or(*first).max(*first);
-        let state = if stored.is_some() { "has lost the offset that it had at the takeover" } else { "has no offset" };
-        let condition = match is_own_group {
-            true => "Stop its members",
-            false => "Leave it alone if it is another service's. If it is the previous consumer's, stop its members",
+        let state = match (stored, PreviousOffset::new(group, &self.now)) {
+            (Some(stored), Some(present)) => format!("has gone back from the offset {stored} to {}", present.offset),
+            (Some(stored), None) => format!("has lost the offset {stored}"),
+            (None, _) => "has no offset".to_owned(),
         };
         let mut lines = vec![format!(
-            "the group {group} {state} for partition {partition} of {topic}. {condition}, and run: kafka-consumer-groups.sh \
+            "the group {group} {state} in partition {partition} of {topic}. Leave it alone if that is intended, or if another service \
+             reads that topic in this group. Otherwise stop the group's members, and run: kafka-consumer-groups.sh \
              --bootstrap-server BROKER --group {} --topic {topic}:{partition} --reset-offsets --to-offset {offset} --execute",
             quoted(group)
         )];
         if offset < *end {
             lines.push(format!(
-                "it then gets the records from that offset on. If it has handled those, use --to-offset {end}"
+                "it then gets the records from that offset on. If it has handled or skipped those, use --to-offset {end}"
             ));
         }
         lines
