@@ -14,8 +14,8 @@ use std::{collections::HashMap, sync::Mutex};
 pub(super) struct AddedUndos {
     outbox: Outbox<Postgres>,
     deployed: Deployed,
-    /// When this process has first run each such step, by the prefix of its settings.
-    first_calls: Mutex<HashMap<String, DateTime<Utc>>>,
+    /// When this process has first run each such step, by the prefix of its settings and the sagas' version.
+    first_calls: Mutex<HashMap<(String, u32), DateTime<Utc>>>,
 }
 
 impl AddedUndos {
@@ -33,8 +33,9 @@ impl AddedUndos {
         let Some(version) = self.deployed.adds_undo(document, kind) else { return Ok(()) };
         let prefix = AddedUndo::prefix_of(document, &operation.leg.step);
         let last_call = self.outbox.clock().now();
-        let first_call = *lock(&self.first_calls).entry(prefix.clone()).or_insert(last_call);
-        let setting = [AddedUndo { version, first_call, last_call }.setting(&prefix)];
+        let first_call = *lock(&self.first_calls).entry((prefix.clone(), document.version())).or_insert(last_call);
+        let setting =
+            [AddedUndo { older_version: document.version(), version, first_call, last_call }.setting(&prefix)];
         self.outbox.store().keep_settings(&setting[0].0, &setting).await
     }
 
@@ -56,7 +57,7 @@ impl AddedUndos {
         let history = store.saga_log(operation.saga).await?;
         Ok(periods
             .iter()
-            .filter(|period| period.may_cover(&operation.leg, &history))
+            .filter(|period| period.may_cover(document.version(), &operation.leg, &history))
             .map(|period| period.version)
             .max())
     }

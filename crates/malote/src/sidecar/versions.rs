@@ -87,20 +87,25 @@ impl Versions {
     /// The address names the command's saga.
     pub(super) async fn judge(&self, event: &Envelope, address: Option<&Address>) -> Result<Verdict, StoreError> {
         let verdict = self.compare_versions(event, address).await?;
-        let (Verdict::Run(_), Some(Address { definition: saga, version, operation, .. })) = (&verdict, address) else {
+        let (Verdict::Run(adapted), Some(Address { definition: saga, version, operation, .. })) = (&verdict, address)
+        else {
             return Ok(verdict);
         };
-        let Some(document) = self.document(saga, *version).await? else { return Ok(verdict) };
+        // the saga may have been upgraded since it has sent the message
+        let present = adapted.as_deref().and_then(|event| attribute(event, VERSION)?.parse().ok());
+        let Some(document) = self.document(saga, present.unwrap_or(*version)).await? else { return Ok(verdict) };
         self.added_undos.record(&document, &event.kind, operation).await?;
         let Some(needed) = self.added_undos.needed(&document, &event.kind, operation).await? else {
             return Ok(verdict);
         };
-        if Releases::of(&self.releases().await?, &self.service).runs_version(saga, needed) {
+        if self.deployed.highest(saga) != Some(needed)
+            && Releases::of(&self.releases().await?, &self.service).runs_version(saga, needed)
+        {
             return Ok(Verdict::Lacking(needed, self.recheck_delay(event)));
         }
         Ok(Verdict::Unsafe(format!(
-            "version {needed} may have run this step, and has an undo for it that this release lacks. Deploy that version again and \
-             retry. If the step has left nothing to undo, skip it, or add a waiver for `undo:{}`",
+            "version {needed} may have run this step, and has an undo for it that this release would not call. Let that version's \
+             functions run for this saga, and retry. If the step has left nothing to undo, skip it, or add a waiver for `undo:{}`",
             operation.leg.step
         )))
     }

@@ -16,7 +16,10 @@ pub(super) fn check(document: &Document, deployed: &Deployed, stored: &[Document
         let message = hazard.to_string();
         findings.push(Finding { severity, field: hazard.field, ..finding(DEFAULT_WAIVER, message, advice) });
     }
-    for message in [deployed.warnings(document, &fields), deployed.undos_lost_by_rollback(document, stored)].concat() {
+    let mut warnings = deployed.warnings(document, &fields);
+    warnings.extend(deployed.changed_defaults(document, stored, &fields));
+    warnings.extend(deployed.undos_lost_by_rollback(document, stored));
+    for message in warnings {
         findings.push(Finding { severity: Severity::Note, ..finding("unfinished", message, String::new()) });
     }
     if document.end_function().is_some_and(|kind| deployed.highest(saga).is_some() && deployed.ended_by(kind).is_none())

@@ -19,6 +19,8 @@ const CLOCK_TOLERANCE: TimeDelta = TimeDelta::seconds(1);
 /// A period in which one process has run a step for an older version's sagas, with a function that needs an undo.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AddedUndo {
+    /// The version of the sagas.
+    pub older_version: u32,
     /// The version that has the undo.
     pub version: u32,
     pub first_call: DateTime<Utc>,
@@ -26,29 +28,34 @@ pub struct AddedUndo {
 }
 
 impl AddedUndo {
-    /// The prefix of the settings for a step of the older sagas.
+    /// The prefix of the settings for a step, whichever version its sagas have.
     pub fn prefix_of(document: &Document, step: &str) -> String {
-        format!("added-undo:{}", json!([document.name(), document.version(), step]))
+        format!("added-undo:{}", json!([document.name(), step]))
     }
 
     /// Encodes it. The closing `;` keeps its name from being the prefix of another.
     pub fn setting(&self, prefix: &str) -> (String, i64) {
-        let name = format!("{prefix}{}@{};", self.version, self.first_call.timestamp_millis());
+        let name = format!("{prefix}{}>{}@{};", self.older_version, self.version, self.first_call.timestamp_millis());
         (name, self.last_call.timestamp_millis())
     }
 
     /// Decodes a stored setting.
     pub fn of(prefix: &str, (name, last_call): &(String, i64)) -> Option<Self> {
-        let (version, first_call) = name.strip_prefix(prefix)?.strip_suffix(';')?.split_once('@')?;
+        let (versions, first_call) = name.strip_prefix(prefix)?.strip_suffix(';')?.split_once('@')?;
+        let (older_version, version) = versions.split_once('>')?;
         Some(Self {
+            older_version: older_version.parse().ok()?,
             version: version.parse().ok()?,
             first_call: DateTime::from_timestamp_millis(first_call.parse().ok()?)?,
             last_call: DateTime::from_timestamp_millis(*last_call)?,
         })
     }
 
-    /// Whether a leg's function may have been called in this period: between its first sending and its reply.
-    pub fn may_cover(&self, leg: &LegId, history: &[LogRow]) -> bool {
+    /// Whether a leg's function may have been called in this period: between its first sending and its reply. `version` is the saga's.
+    pub fn may_cover(&self, version: u32, leg: &LegId, history: &[LogRow]) -> bool {
+        if version != self.older_version && history.iter().all(|row| row.entry.what != EntryKind::Upgraded) {
+            return false;
+        }
         let is_own = |row: &&LogRow| row.entry.leg.as_ref() == Some(leg) && row.entry.direction == Some(Direction::Do);
         let sent = history.iter().find(is_own);
         let done = history.iter().filter(is_own).find(|row| row.entry.what == EntryKind::Done);
@@ -90,7 +97,7 @@ mod tests {
 
     #[test]
     fn a_period_covers_the_steps_that_were_open_in_it() {
-        let period = AddedUndo { version: 2, first_call: at(20), last_call: at(30) };
+        let period = AddedUndo { older_version: 1, version: 2, first_call: at(20), last_call: at(30) };
         assert_eq!(AddedUndo::of("prefix", &period.setting("prefix")).as_ref(), Some(&period));
         let leg = LegId::of("seat");
         let row = |what, seconds| {
@@ -103,10 +110,12 @@ mod tests {
         {
             let rows = [Some(row(EntryKind::Asked, sent)), done.map(|done| row(EntryKind::Done, done))];
             assert_eq!(
-                period.may_cover(&leg, &Vec::from_iter(rows.into_iter().flatten())),
+                period.may_cover(1, &leg, &Vec::from_iter(rows.into_iter().flatten())),
                 is_covered,
                 "{sent} {done:?}"
             );
         }
+        assert!(!period.may_cover(3, &leg, &[row(EntryKind::Asked, 25)]));
+        assert!(period.may_cover(3, &leg, &[row(EntryKind::Asked, 25), row(EntryKind::Upgraded, 50)]));
     }
 }

@@ -131,9 +131,7 @@ fn exchange(document: &Document, step: &Step, request: &Request, policy: Option<
     let each = step.each.clone();
     let may_overwrite_updates = step.is_function() && model.is_concurrent(step);
     let conflicts = Conflicts::of(&model, step, request);
-    let is_function = step.is_function();
-    let evaluator =
-        Arc::new(Evaluator { model, request: request.clone(), each, is_function, may_overwrite_updates, conflicts });
+    let evaluator = Arc::new(Evaluator { model, request: request.clone(), each, may_overwrite_updates, conflicts });
     let shared = Arc::clone(&evaluator);
     let apply_reply = move |state: &mut State, asked: Asked<'_>, answer: Answered, payload: &[u8]| {
         shared.apply(state, asked, answer, payload)
@@ -160,7 +158,6 @@ struct Evaluator {
     model: Arc<Model>,
     request: Request,
     each: Option<Each>,
-    is_function: bool,
     /// Whether it is a function that runs beside others, whose updates it could overwrite.
     may_overwrite_updates: bool,
     conflicts: Conflicts,
@@ -205,8 +202,7 @@ impl Evaluator {
         let mut values = update.evaluate(Scope { state, reply: Some(&*reply), part: part.as_deref(), part_name })?;
         // A function computes its result from the input that it was `sent`. If another one has changed those fields
         // since, storing the result could lose that change.
-        let is_overtaken = self.is_function && !asked.overtakers.is_empty();
-        if (self.may_overwrite_updates || is_overtaken)
+        if (self.may_overwrite_updates || asked.is_late_undo)
             && !values.is_empty()
             && let Some(sent) = asked.payload
         {

@@ -320,7 +320,7 @@ fn add_defaults(document: &Document, call: Call<'_>, payload: &[u8]) -> Option<V
     Some(json::encode(&inputs).ok()?.get().into())
 }
 
-fn versions_between<'d>(document: &Document, today: &Document, stored: &'d [Document]) -> Vec<&'d Document> {
+pub(super) fn versions_between<'d>(document: &Document, today: &Document, stored: &'d [Document]) -> Vec<&'d Document> {
     let versions = document.version() + 1..today.version();
     stored.iter().filter(|other| other.name() == today.name() && versions.contains(&other.version())).collect()
 }

@@ -19,9 +19,11 @@
 use super::{
     Deployed, Document,
     calls::{CONDITION_FIELD, Placed, are_same},
+    deployed::versions_between,
     json::Json,
     model::{End, Request, Step},
     signal_fields,
+    undos::UNDO_FIELD,
     value::{Mapping, split_target},
 };
 use serde::Serialize;
@@ -42,12 +44,39 @@ impl Deployed {
             for ((_, old), (_, new)) in comparison.common_steps() {
                 warnings.extend(comparison.step(old, new));
             }
+        } else {
+            warnings.extend(Comparison { document, today, reported }.deferred_results());
         }
         let renamed = signal_fields::renamed(document, today);
         warnings.extend(renamed.iter().map(|field| field.warning(today.version())));
         warnings.extend(self.changed_undos(document));
         warnings.extend(self.uncompared_fields(document));
         warnings
+    }
+
+    /// A waiver for one of the `reported` fields may have been written for the default of an earlier version.
+    pub fn changed_defaults(
+        &self,
+        document: &Document,
+        stored: &[Document],
+        reported: &BTreeSet<String>,
+    ) -> Vec<String> {
+        let Some(today) = self.versions_of(document.name()).next() else { return Vec::new() };
+        let between = versions_between(document, today, stored);
+        let warning = |field: &String| {
+            let differs = |other: &&&Document| {
+                let is_field = other.model.state.contains_key(field);
+                let is_member = other.members.get(field).is_some();
+                (is_field && !are_same(&other.model.defaults.get(field), &today.model.defaults.get(field)))
+                    || (is_member && other.members.get(field) != today.members.get(field))
+            };
+            let (earlier, version) = (between.iter().find(differs)?.version(), today.version());
+            Some(format!(
+                "they get the default of `{field}` from version {version}, which differs from that of version {earlier}; check that \
+                 any waiver for it still holds"
+            ))
+        };
+        reported.iter().filter(|field| !document.model.state.contains_key(*field)).filter_map(warning).collect()
     }
 
     /// The undos that have become real or empty, which the documents do not show. A higher version's removal is a hazard.
@@ -189,6 +218,23 @@ impl<'d> Comparison<'d> {
         warnings
     }
 
+    /// Today's code sends the deferred replies for all versions, even for one that has kept its own functions.
+    fn deferred_results(self) -> Vec<String> {
+        let mut warnings = Vec::new();
+        for ((_, old), (_, new)) in self.common_steps().into_iter().filter(|((_, old), _)| old.is_function()) {
+            let [old_paths, new_paths] = [old, new].map(|step| BTreeSet::from_iter(step.request.reply_paths()));
+            if let Some(path) = old_paths.difference(&new_paths).next().filter(|_| old.decides().is_none()) {
+                warnings.push(format!(
+                    "they read `{path}` from {:?}, and version {} does not. If that step returns `Pending`, build its reply with \
+                     their own definition, or they become stuck or use the default",
+                    old.name,
+                    self.today.version()
+                ));
+            }
+        }
+        warnings
+    }
+
     /// Names each step at most once, because one moved step changes its order with many others.
     fn order(self) -> Vec<String> {
         let steps = self.common_steps();
@@ -231,6 +277,7 @@ impl<'d> Comparison<'d> {
                 "pivot" => format!("do not have {name:?} as their pivot"),
                 // the same change as the one of `undo`
                 "nothing_to_undo" if old.undo.is_empty() != new.undo.is_empty() => continue,
+                "undo" if self.reported.contains(&format!("{UNDO_FIELD}{name}")) && old.undo.is_empty() => continue,
                 "undo" if old.undo.is_empty() => format!("do not undo {name:?}"),
                 "undo" if new.undo.is_empty() => format!("still undo {name:?}"),
                 "undo" if old.undo.len() == new.undo.len() => {

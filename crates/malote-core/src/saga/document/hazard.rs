@@ -41,6 +41,8 @@ pub(super) enum Cause {
     ReturnsDiscardedResult(String),
     /// The instance's version has a real undo, and the later one an empty undo.
     RemovedUndo,
+    /// The later version has a real undo for the step, and the instance's version sends none.
+    UnreachableUndo,
     /// The instance may leave out this step, which always runs in the later version.
     ReadsUncertainResult(String),
     /// The function would be called for the elements of another list, or only one version has a list. The field is
@@ -115,7 +117,7 @@ impl Hazard {
         };
         let waived = match self.cause {
             Cause::UntestedCondition(_) => "the function is right without that test",
-            Cause::RemovedUndo => "its sagas need no undo either",
+            Cause::RemovedUndo | Cause::UnreachableUndo => "its sagas need no undo",
             _ => "the default is right for it",
         };
         format!("Keep version {from} with its own functions{upgrade}. If {waived}, add a waiver for `{}`", self.field)
@@ -136,6 +138,7 @@ impl fmt::Display for Hazard {
             Cause::ReadsDiscardedResult(step) => {
                 write!(f, "reads `{field}` from the step {step:?}, whose result this version discards")
             }
+            Cause::UnreachableUndo => write!(f, "has an undo, which this version would not call"),
             Cause::RemovedUndo => write!(f, "is removed, but this version needs it"),
             Cause::ReturnsDiscardedResult(reader) => {
                 write!(f, "returns `{field}` for {reader}, but this version discards it")

@@ -29,13 +29,14 @@ pub(super) struct Side<'d> {
     pub model: &'d Model,
     pub members: &'d Members,
     pub call: Call<'d>,
-    /// `None` if the call is no undo, or that is unknown.
-    pub is_real_undo: Option<bool>,
+    /// Whether its step has a real undo. `None` if that is unknown, or it is the end function.
+    pub has_real_undo: Option<bool>,
 }
 
 impl<'d> Side<'d> {
     pub fn new(document: &'d Document, call: Call<'d>) -> Self {
-        Self { model: &document.model, members: &document.members, call, is_real_undo: document.is_real_undo(call) }
+        let has_real_undo = call.step().and_then(|step| document.undoes(step));
+        Self { model: &document.model, members: &document.members, call, has_real_undo }
     }
 
     /// The list for each of whose elements the function is called.
@@ -59,6 +60,7 @@ impl Pair<'_> {
         hazards.extend(self.other_parts());
         hazards.extend(self.untested_condition());
         hazards.extend(self.removed_undo());
+        hazards.extend(self.unreachable_undo());
         for field in self.new.call.reads() {
             let hazard = self
                 .missing_earlier_result(field)
@@ -150,14 +152,31 @@ impl Pair<'_> {
 
     /// An empty undo must not stand in for a real one.
     fn removed_undo(&self) -> Option<Hazard> {
-        let step = self.old.call.step()?;
-        let is_removed = self.old.is_real_undo? && !self.new.is_real_undo?;
+        let Role::Undo((_, step)) = self.old.call.role else { return None };
+        let is_removed = self.old.has_real_undo? && !self.new.has_real_undo?;
         is_removed.then(|| self.hazard(&format!("{UNDO_FIELD}{}", step.name), Cause::RemovedUndo))
     }
 
-    /// Whether one version has a real undo, and the other an empty one.
+    /// A saga with an empty undo calls the new version's real one, but a saga without any undo cannot.
+    fn unreachable_undo(&self) -> Option<Hazard> {
+        let step = self.old.call.step().filter(|step| step.undo.is_empty() && self.needs_other_undo())?;
+        let hazard = self.hazard(&format!("{UNDO_FIELD}{}", step.name), Cause::UnreachableUndo);
+        // only that function is stopped: an upgrade remains possible until it has run
+        Some(Hazard { stopped_stages: 0, ..hazard })
+    }
+
+    /// Whether the function of a step counts on a real undo, which the saga's version lacks although it may compensate.
+    fn needs_other_undo(&self) -> bool {
+        let Role::Step((stage, _)) = self.old.call.role else { return false };
+        (self.old.has_real_undo, self.new.has_real_undo) == (Some(false), Some(true)) && !self.old.model.is_final(stage)
+    }
+
+    /// Whether the function cannot stand in, because only one version has a real undo for its step.
     pub fn has_other_undo(&self) -> bool {
-        self.old.is_real_undo.zip(self.new.is_real_undo).is_some_and(|(old, new)| old != new)
+        match self.old.call.role {
+            Role::Undo(_) => self.old.has_real_undo.zip(self.new.has_real_undo).is_some_and(|(old, new)| old != new),
+            Role::Step(_) | Role::End => self.needs_other_undo(),
+        }
     }
 
     /// Whether the function expects another *entry* into its step: the parts of another list, or a condition that the

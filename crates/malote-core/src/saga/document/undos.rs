@@ -7,6 +7,7 @@
 use super::{
     Deployed, Document,
     calls::{Call, Role},
+    model::{Request, Step},
 };
 use serde_json::Value;
 use std::{collections::BTreeSet, sync::Arc};
@@ -35,6 +36,15 @@ impl Document {
     pub(super) fn is_real_undo(&self, call: Call<'_>) -> Option<bool> {
         let Role::Undo(_) = call.role else { return None };
         Some(self.real_undos()?.contains(call.kind))
+    }
+
+    /// Whether a step has a real undo. `None` if that is unknown.
+    pub(super) fn undoes(&self, step: &Step) -> Option<bool> {
+        if step.undo.is_empty() {
+            return Some(false);
+        }
+        let real = self.real_undos()?;
+        Some(step.undo.iter().filter_map(Request::command).any(|kind| real.contains(kind)))
     }
 }
 

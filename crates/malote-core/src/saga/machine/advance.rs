@@ -104,8 +104,11 @@ impl<'a, S> Transition<'a, S> {
         let Some(exchange) = self.exchange(at, direction) else {
             return self.log_ignored(Some((at, direction)), IgnoredReason::NotAsked, &reply.kind);
         };
-        let overtakers = if direction == Direction::Undo { self.overtakers(at) } else { Vec::new() };
-        let asked = Asked { overtakers: &overtakers, ..self.instance.legs[at].asked(direction) };
+        let leg = &self.instance.legs[at];
+        let has_failed = !self.awaits(at, direction) || leg.undoing.as_ref().is_some_and(|undo| undo.asks > 1);
+        let is_late_undo = direction == Direction::Undo && self.is_function(at) && has_failed;
+        let overtakers = if is_late_undo { self.overtakers(at) } else { Vec::new() };
+        let asked = Asked { is_late_undo, overtakers: &overtakers, ..self.instance.legs[at].asked(direction) };
         match exchange.apply_reply(&mut self.instance.state, asked, &reply.kind, &reply.payload) {
             DecodedReply::Other => self.log_ignored(Some((at, direction)), IgnoredReason::NoAnswer, &reply.kind),
             DecodedReply::Unreadable(why) if exchange.fallible && self.needs_reply(at, direction) => {
@@ -113,7 +116,7 @@ impl<'a, S> Transition<'a, S> {
                 self.proceed();
             }
             // also if it is not awaited, because its dead letter was redriven
-            DecodedReply::Unreadable(why) if self.is_function(at) && !overtakers.is_empty() => {
+            DecodedReply::Unreadable(why) if is_late_undo => {
                 self.on_reply_lost(at, direction, format!("its result is not applied: {why}"));
             }
             DecodedReply::Unreadable(why) if self.awaits(at, direction) => {

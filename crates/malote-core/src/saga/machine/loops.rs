@@ -44,6 +44,7 @@ impl Leg {
             part: self.id.part(),
             element: element.map(|sent| sent.payload.as_str()),
             payload: command.map(|sent| sent.payload.as_str()),
+            is_late_undo: false,
             overtakers: &[],
         }
     }

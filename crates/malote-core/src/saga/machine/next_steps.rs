@@ -16,7 +16,8 @@ use super::{
     working_state::{LegIndex, Transition},
 };
 use crate::saga::{
-    Direction, EntryKind, Instance, Leg, LegId, Status, StepRequest, StepState, protocol::functions::LONGEST_ATTEMPT,
+    Answered, Direction, EntryKind, Instance, Leg, LegId, Status, StepRequest, StepState,
+    protocol::functions::LONGEST_ATTEMPT,
 };
 
 impl<S> Transition<'_, S> {
@@ -199,6 +200,21 @@ impl<S> Transition<'_, S> {
         }
         names.dedup();
         names
+    }
+
+    pub fn is_failed_function_undo(&self, at: LegIndex) -> bool {
+        matches!(self.instance.legs[at].state, StepState::UndoFailed { .. })
+            && self.is_function(at)
+            && self.has_undo(at)
+    }
+
+    /// Leaves a failed compensation to `unwind` again, which resends several from last to first.
+    pub fn queue_undo(&mut self, at: LegIndex) {
+        let state = match self.instance.legs[at].doing.answer {
+            Some(Answered::Done) => StepState::Done,
+            _ => StepState::Unknown { reason: "its compensation is to be sent again".into() },
+        };
+        self.set_step_state(at, state);
     }
 
     pub fn undo(&mut self, at: LegIndex) {

@@ -160,3 +160,54 @@ fn a_retried_undo_does_not_overwrite_the_results_of_those_that_were_to_follow_it
         assert_eq!(reason.is_some_and(|it| it.contains("`state.n` already")), status == Status::Stuck, "{reason:?}");
     }
 }
+
+#[test]
+fn failed_undos_are_retried_from_last_to_first_and_lose_no_update() {
+    let step = |rest| {
+        format!("{{'send':'do',{rest},'stuck_on_failure':true,'undo':[{{'send':'undo','fields':['n'],'done':['n']}}]}}")
+    };
+    let steps = ["'name':'a'", "'name':'b'", "'name':'c'"].map(step).join(",");
+    for steps in [steps, step("'name':'a','each':'state.list'")] {
+        for (result, status) in [("{'n':0}", Status::Compensated), ("{'n':1}", Status::Stuck)] {
+            let mut run =
+                Run::start(&document(&format!("{steps},{{'send':'do','pivot':true}}")), "{'id':'k','list':[1,2,3]}");
+            for kind in ["did", "did", "did", "no"] {
+                run.reply(kind, "{}");
+            }
+            let mut failed = Vec::new();
+            while let Some(undo) = run.sent.pop() {
+                failed.push(undo.address.operation.clone());
+                run.feed(Input::GivenUp { operation: undo.address.operation, reason: "it has failed".into() });
+            }
+            assert_eq!(failed.len(), 3);
+            run.feed(Input::Act(AuditInfo { actor: "a".into(), reason: "r".into() }, SagaAction::Retry { step: None }));
+            for operation in &failed {
+                assert_eq!(Vec::from_iter(run.sent.iter().map(|send| &send.address.operation)), [operation]);
+                run.reply("undone", result);
+            }
+            assert_eq!(run.instance.status, status, "{steps}: {result}");
+        }
+    }
+}
+
+#[test]
+fn a_step_that_needs_an_undo_does_not_run_for_a_saga_that_cannot_call_it() {
+    fn without_undo(document: &mut Value) {
+        document["steps"][0].as_object_mut().unwrap().remove("undo");
+        document["messages"].as_object_mut().unwrap().remove("undo");
+        document["steps"][0]["nothing_to_undo"] = true.into();
+    }
+    let (real, empty) = (json!(["undo"]), json!([]));
+    let mut old = first();
+    without_undo(&mut old);
+    for (undos, stopped) in [(&real, &["hold"][..]), (&empty, &[])] {
+        assert_eq!(forbidden(&Deployed::new(&[declared(&second(|_| {}), undos)], []), &[parse(&old)]), stopped);
+    }
+    let rolled_back = Deployed::new(&[declared(&first(), &real)], []);
+    for (newer, undos, stands_in) in
+        [(second(without_undo), &empty, false), (second(|_| {}), &empty, false), (second(|_| {}), &real, true)]
+    {
+        let fit = rolled_back.fit(&declared(&newer, undos), "hold", &[]);
+        assert!(matches!(fit, Fit::Ahead { is_compatible } if is_compatible == stands_in), "{newer}");
+    }
+}
