@@ -167,7 +167,7 @@ fn failed_undos_are_retried_from_last_to_first_and_lose_no_update() {
         format!("{{'send':'do',{rest},'stuck_on_failure':true,'undo':[{{'send':'undo','fields':['n'],'done':['n']}}]}}")
     };
     let steps = ["'name':'a'", "'name':'b'", "'name':'c'"].map(step).join(",");
-    for steps in [steps, step("'name':'a','each':'state.list'")] {
+    for steps in [steps, step("'name':'a','each':{'in':'state.list'}")] {
         for (result, status) in [("{'n':0}", Status::Compensated), ("{'n':1}", Status::Stuck)] {
             let mut run =
                 Run::start(&document(&format!("{steps},{{'send':'do','pivot':true}}")), "{'id':'k','list':[1,2,3]}");
