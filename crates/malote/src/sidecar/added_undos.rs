@@ -55,10 +55,13 @@ impl AddedUndos {
             return Ok(None);
         }
         let history = store.saga_log(operation.saga).await?;
-        Ok(periods
-            .iter()
-            .filter(|period| period.may_cover(document.version(), &operation.leg, &history))
-            .map(|period| period.version)
-            .max())
+        let covering = periods.iter().filter(|period| period.may_cover(document.version(), &operation.leg, &history));
+        let Some(version) = covering.map(|period| period.version).max() else { return Ok(None) };
+        let step = &operation.leg.step;
+        if self.deployed.waives_undo(document, step) {
+            tracing::warn!(saga = %operation.saga, "a waiver excuses `undo:{step}`, although version {version} may have run that step");
+            return Ok(None);
+        }
+        Ok(Some(version))
     }
 }

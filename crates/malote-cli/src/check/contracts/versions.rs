@@ -18,7 +18,7 @@ pub(super) fn check(document: &Document, deployed: &Deployed, stored: &[Document
     }
     let mut warnings = deployed.warnings(document, &fields);
     warnings.extend(deployed.changed_defaults(document, stored, &fields));
-    warnings.extend(deployed.undos_lost_by_rollback(document, stored));
+    warnings.extend(deployed.withheld_undos(document, stored));
     for message in warnings {
         findings.push(Finding { severity: Severity::Note, ..finding("unfinished", message, String::new()) });
     }

@@ -24,10 +24,6 @@ pub(crate) struct Asked<'a> {
     pub element: Option<&'a str>,
     /// The payload of the command, unless the reply is a signal or an operator's.
     pub payload: Option<&'a str>,
-    /// Whether it is a function's undo that has failed before, so that other undos may have changed the state since it was built.
-    pub is_late_undo: bool,
-    /// For such an undo, the steps whose undos were to follow it, and have ended before it.
-    pub overtakers: &'a [String],
 }
 
 /// A decoded answer.

@@ -57,6 +57,8 @@ pub(crate) struct StepDef<S> {
     pub add_result: Option<AddResultFn<S>>,
     /// Whether a compensation of a function changes the state, so that the next one of its loop must wait for it.
     pub has_undo_result: bool,
+    /// For a function, the earlier steps whose compensations share state with its own. A loop may list itself.
+    pub dependent_undos: Vec<String>,
     pub when: Option<Condition<S>>,
     pub undos: Vec<Undo<S>>,
     pub nothing_to_undo: bool,
@@ -182,6 +184,7 @@ impl<S: 'static, C: Command, K> Step<S, C, K> {
             element: None,
             add_result: None,
             has_undo_result: false,
+            dependent_undos: Vec::new(),
             when,
             undos,
             nothing_to_undo,

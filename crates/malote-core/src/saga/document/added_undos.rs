@@ -4,11 +4,7 @@
 //! function, and so pays the deposit. After a rollback, its undo is empty again, and the deposit would stay. So each process records the
 //! period in which it has run such a step, and an empty undo is withheld if its step has run in such a period.
 
-use super::{
-    Deployed, Document,
-    calls::{Call, Role},
-    undos::UNDO_FIELD,
-};
+use super::{Deployed, Document, calls::Role, undos::UNDO_FIELD};
 use crate::saga::{Direction, EntryKind, LegId, LogRow};
 use chrono::{DateTime, TimeDelta, Utc};
 use serde_json::json;
@@ -74,15 +70,15 @@ impl Deployed {
         (is_added && today.version() > document.version()).then(|| today.version())
     }
 
-    /// Whether this release would answer a message with an empty undo, and no waiver allows that.
+    /// Whether this release would answer a message with an empty undo.
     pub fn has_empty_undo(&self, document: &Document, kind: &str) -> bool {
-        let Some(call) = document.model.call(kind) else { return false };
-        let is_empty =
-            self.answering(document, call).is_some_and(|(today, call)| today.is_real_undo(call) == Some(false));
-        let is_waived = |call: Call<'_>| {
-            call.step().is_some_and(|step| self.waives(document, &format!("{UNDO_FIELD}{}", step.name)))
-        };
-        is_empty && !is_waived(call)
+        let answering = document.model.call(kind).and_then(|call| self.answering(document, call));
+        answering.is_some_and(|(today, call)| today.is_real_undo(call) == Some(false))
+    }
+
+    /// Whether a waiver says that a step of this version's sagas needs no undo.
+    pub fn waives_undo(&self, document: &Document, step: &str) -> bool {
+        self.waives(document, &format!("{UNDO_FIELD}{step}"))
     }
 }
 

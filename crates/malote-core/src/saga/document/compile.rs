@@ -13,11 +13,12 @@ use super::{
     calls::Placed,
     functions::CALLED_OFF,
     json::{self, Json},
-    lost_updates::{Inputs, keep_concurrent_updates, keep_later_updates},
+    lost_updates::{Inputs, keep_concurrent_updates},
     model::{Action, End, Model, Request, Step},
     parts::Each,
     path::{Root, Scope},
     stale_reads::Conflicts,
+    undos,
     value::{Mapping, Value, split_target},
 };
 use crate::{
@@ -90,6 +91,7 @@ fn step_definition(document: &Document, (stage, step): Placed<'_>, policy: Optio
         element: element_reader(&document.model, (stage, step)),
         add_result,
         has_undo_result: step.undo.iter().any(|undo| !undo.done.is_empty()),
+        dependent_undos: undos::dependent_on(&document.model, (stage, step)),
         when: condition(&step.request),
         undos: step.undo.iter().map(undo).collect(),
         nothing_to_undo: step.nothing_to_undo || step.request.command().is_none(),
@@ -202,16 +204,13 @@ impl Evaluator {
         let mut values = update.evaluate(Scope { state, reply: Some(&*reply), part: part.as_deref(), part_name })?;
         // A function computes its result from the input that it was `sent`. If another one has changed those fields
         // since, storing the result could lose that change.
-        if (self.may_overwrite_updates || asked.is_late_undo)
+        if self.may_overwrite_updates
             && !values.is_empty()
             && let Some(sent) = asked.payload
         {
             let part = self.part(&self.request.fields, state, asked)?;
             let scope = Scope { state, reply: None, part: part.as_deref(), part_name };
             let inputs = Inputs::new(&self.request.fields, sent, scope);
-            let overtakers = Vec::from_iter(asked.overtakers.iter().filter_map(|name| self.model.find(name)));
-            let is_set_later = |field: &str| overtakers.iter().any(|(_, step)| step.undo_writes(field));
-            keep_later_updates(&inputs, is_set_later, &values)?;
             keep_concurrent_updates(&inputs, &mut values)?;
             let is_called_for = self.request.when.as_ref().is_none_or(|when| when.holds(state) != Ok(false));
             self.conflicts.check(&inputs, is_called_for, &values)?;

@@ -15,11 +15,10 @@ use super::{
     json::{self, Json},
     model::{Action, End, Request, Step},
     path::{Root, Scope},
-    value::Mapping,
 };
 use crate::{
     event::{EventType, Message, from_json},
-    saga::{Answered, Direction, LegId, StepState, Stored},
+    saga::{Answered, Direction, LegId, Stored},
 };
 use serde_json::value::RawValue;
 use std::{collections::BTreeMap, time::Duration};
@@ -186,11 +185,6 @@ impl<'d> Function<'d> {
         let part = part.as_deref();
         // `doing` is the step's own command; if the saga has its reply, the stored state includes the result
         let state_has_result = saga.leg(leg)?.doing.answer == Some(Answered::Done);
-        // other compensations have changed the state since, and the coordinator has added the result to the stored command
-        if state_has_result && self.is_overtaken(saga, leg) {
-            let stored = saga.leg(leg)?.undoing.as_ref()?.sent.as_ref()?;
-            return self.copy_inputs(stored.payload.as_bytes(), payload);
-        }
         if !state_has_result {
             let reply: Json = from_json(&reply.payload).ok()?;
             let before = state.clone();
@@ -212,16 +206,6 @@ impl<'d> Function<'d> {
         later_steps.any(|step| saga.legs.iter().any(|leg| leg.id.step == step.name))
     }
 
-    /// Whether a compensation that was to follow this leg's has ended before it.
-    fn is_overtaken(self, saga: &Stored, leg: &LegId) -> bool {
-        let earlier = saga.legs.iter().take_while(|other| other.id != *leg);
-        earlier.filter(|other| other.state == StepState::Undone).any(|other| {
-            let is_earlier_stage =
-                self.document.model.find(&other.id.step).is_some_and(|(stage, _)| stage < self.stage);
-            is_earlier_stage || other.id.step == leg.step
-        })
-    }
-
     /// Applies the reply in `scope` field by field, so that an invalid field does not keep the valid ones from the
     /// compensation.
     fn store_result(self, state: &mut State, scope: Scope<'_>) {
@@ -234,24 +218,14 @@ impl<'d> Function<'d> {
         }
     }
 
-    /// The inputs that depend on the step's result.
-    fn result_inputs(self) -> Mapping {
-        self.request.fields.select(|_, value| self.step.request.done.affects(value))
-    }
-
-    /// Evaluates those inputs again, and keeps the others in `payload` as they were sent.
+    /// Replaces the inputs in `payload` that depend on the step's result, and keeps the others as they were sent.
     fn rebuild_inputs(self, payload: &[u8], scope: Scope<'_>) -> Option<Vec<u8>> {
-        let values = json::encode(&self.result_inputs().evaluate(scope).ok()?).ok()?;
-        self.copy_inputs(values.get().as_bytes(), payload)
-    }
-
-    /// Replaces those inputs in `payload` by the ones in `source`.
-    fn copy_inputs(self, source: &[u8], payload: &[u8]) -> Option<Vec<u8>> {
-        let inputs = self.result_inputs();
-        let source: BTreeMap<String, &RawValue> = serde_json::from_slice(source).ok()?;
+        let result = &self.step.request.done;
+        let inputs = self.request.fields.select(|_, value| result.affects(value));
+        let values = inputs.evaluate(scope).ok()?;
         let mut members: BTreeMap<String, &RawValue> = serde_json::from_slice(payload).ok()?;
         members.retain(|name, _| !inputs.0.contains_key(name));
-        members.extend(source.into_iter().filter(|(name, _)| inputs.0.contains_key(name)));
+        members.extend(values.iter().map(|(name, value)| ((*name).to_owned(), &**value)));
         Some(json::encode(&members).ok()?.get().into())
     }
 }

@@ -167,8 +167,10 @@ impl Pair<'_> {
 
     /// Whether the function of a step counts on a real undo, which the saga's version lacks although it may compensate.
     fn needs_other_undo(&self) -> bool {
-        let Role::Step((stage, _)) = self.old.call.role else { return false };
-        (self.old.has_real_undo, self.new.has_real_undo) == (Some(false), Some(true)) && !self.old.model.is_final(stage)
+        let Role::Step((stage, step)) = self.old.call.role else { return false };
+        // not even an operator can compensate a step that has neither
+        let is_final = self.old.model.is_final(stage) || (step.undo.is_empty() && !step.nothing_to_undo);
+        (self.old.has_real_undo, self.new.has_real_undo) == (Some(false), Some(true)) && !is_final
     }
 
     /// Whether the function cannot stand in, because only one version has a real undo for its step.

@@ -6,14 +6,13 @@
 //!
 //! Writing a field is safe unless the function has read that field, and another has changed it since. Even then, two
 //! cases lose nothing: the function has returned its input unchanged, or both have set the same flag or status.
-//! An undo that is retried after the undos of earlier steps must not overwrite their results either.
 //! Functions that declare what they read also get the stricter check of `stale_reads.rs`.
 
 use super::{
     Type,
     json::{self, Json},
     path::Scope,
-    value::{Mapping, Value, split_target},
+    value::{Mapping, Value},
 };
 use serde_json::value::RawValue;
 use std::collections::BTreeMap;
@@ -68,29 +67,6 @@ pub(super) fn keep_concurrent_updates(inputs: &Inputs<'_>, values: &mut BTreeMap
                      lost; skip this step with the right result"
                 ));
             }
-        }
-    }
-    Ok(())
-}
-
-/// The same for an undo that has ended after those that were to follow it. Their results must stay, even in a field that it has not read.
-pub(super) fn keep_later_updates(
-    inputs: &Inputs<'_>,
-    is_set_later: impl Fn(&str) -> bool,
-    values: &BTreeMap<&str, Json>,
-) -> Result<(), String> {
-    // each part has its own entry
-    let whole_fields = values.keys().copied().filter(|target| !split_target(target).1);
-    for field in whole_fields.filter(|field| is_set_later(field)) {
-        let (result, earlier) = (&*values[field], inputs.earlier(field));
-        // two amounts that are equal may still hide an update, unless this one was set without being read
-        let is_set_already =
-            are_equal(Some(result), inputs.scope.state.get(field)) && (earlier.is_none() || is_label(result, earlier));
-        if inputs.is_change(field, result) && !is_set_already {
-            return Err(format!(
-                "an undo that was to follow this one has set `state.{field}` already, and that update would be \
-                 lost; skip this step with the right result"
-            ));
         }
     }
     Ok(())

@@ -1,4 +1,4 @@
-//! Tells which undos of a version run a function of the application.
+//! Tells which undos of a version run a function of the application, and which depend on one another.
 //!
 //! A library gives an *empty* undo to a transactional step that has none, so that the step cannot run after a cancellation. The
 //! document is the same with an empty undo as with a *real* one. Suppose that version 2 removes the undo of "reserve". An order of
@@ -6,8 +6,9 @@
 
 use super::{
     Deployed, Document,
-    calls::{Call, Role},
-    model::{Request, Step},
+    calls::{Call, Placed, Role},
+    model::{Model, Request, Step},
+    value::split_target,
 };
 use serde_json::Value;
 use std::{collections::BTreeSet, sync::Arc};
@@ -57,19 +58,39 @@ pub(super) fn lacking_in<'d>(document: &'d Document, other: &Document) -> Vec<&'
     lacking.filter_map(|call| Some(call.step()?.name.as_str())).collect()
 }
 
+/// The steps whose undos follow this step's, and set a field that it uses, or use one that it sets.
+pub(super) fn dependent_on(model: &Model, (stage, step): Placed<'_>) -> Vec<String> {
+    let affects = |writer: &Step, other: &Step| {
+        let targets = writer.undo.iter().flat_map(Request::updates).flat_map(|update| update.0.keys());
+        targets.map(|target| split_target(target)).any(|(field, is_entry)| {
+            // each part of a loop sets its own entry
+            let is_shared = !is_entry || writer.name != other.name;
+            other.undo_sends(field) || other.undo_tests(field) || (is_shared && other.undo_writes(field))
+        })
+    };
+    let following = model
+        .placed_steps()
+        .filter(|(other_stage, other)| *other_stage < stage || (other.name == step.name && step.is_loop()));
+    let dependent = following.filter(|(_, other)| affects(step, other) || affects(other, step));
+    dependent.map(|(_, other)| other.name.clone()).collect()
+}
+
 impl Deployed {
-    /// Warns that a rollback takes away an undo, after the higher version's step may have run for the sagas of `document`.
-    pub fn undos_lost_by_rollback(&self, document: &Document, stored: &[Document]) -> Vec<String> {
-        let Some(today) = self.versions_of(document.name()).next() else { return Vec::new() };
-        let is_higher = |other: &&Document| other.name() == today.name() && other.version() > today.version();
-        let mut warnings = Vec::new();
-        for higher in stored.iter().filter(is_higher).filter(|_| document.version() <= today.version()) {
-            let version = higher.version();
-            warnings.extend(lacking_in(higher, today).into_iter().map(|step| {
-                format!("version {version} has an undo of {step:?}, which this release lacks. They become stuck at that undo if \
-                     version {version} has run the step")
-            }));
-        }
-        warnings
+    /// Warns of each empty undo of `document`'s sagas for which a higher stored version has a real one, and so may have run its step.
+    pub fn withheld_undos(&self, document: &Document, stored: &[Document]) -> Vec<String> {
+        let is_higher = |other: &&Document| other.name() == document.name() && other.version() > document.version();
+        let warning = |call: Call<'_>| {
+            let is_real = |other: &&Document| {
+                other.model.call(call.kind).is_some_and(|call| other.is_real_undo(call) == Some(true))
+            };
+            let (version, name) = (stored.iter().filter(is_higher).find(is_real)?.version(), call.name());
+            Some(format!(
+                "they will not run {name} of version {version}. If that version has run the step for one of them, it becomes stuck \
+                 there, unless a waiver excuses it"
+            ))
+        };
+        let has_none =
+            |call: &Call<'_>| document.is_real_undo(*call) != Some(true) && self.has_empty_undo(document, call.kind);
+        document.model.calls().filter(has_none).filter_map(warning).collect()
     }
 }

@@ -77,8 +77,11 @@ impl<S> Transition<'_, S> {
             match &self.instance.legs[at] {
                 leg if !leg.is_step() => {} // `proceed` builds the end event again
                 leg if leg.failed_on_entry() => self.enter_step(at),
-                _ if self.is_failed_function_undo(at) => self.queue_undo(at),
-                _ => self.ask_again(at, direction),
+                _ => {
+                    if !self.queue_failed_undo(at) {
+                        self.ask_again(at, direction);
+                    }
+                }
             }
         }
         self.proceed();

@@ -18,7 +18,7 @@ use crate::{
         Answered, Decision, Direction, EntryKind, IgnoredReason, Input, Instance, OperationId, Reply, Saga, Status,
         StepState,
         coordinator::history::ignored_prefix,
-        definition::exchange::{Asked, DecodedReply, Exchange},
+        definition::exchange::{DecodedReply, Exchange},
         instance::reason::StepReason,
         protocol::functions::LONGEST_ATTEMPT,
         restore::Refusal,
@@ -104,20 +104,12 @@ impl<'a, S> Transition<'a, S> {
         let Some(exchange) = self.exchange(at, direction) else {
             return self.log_ignored(Some((at, direction)), IgnoredReason::NotAsked, &reply.kind);
         };
-        let leg = &self.instance.legs[at];
-        let has_failed = !self.awaits(at, direction) || leg.undoing.as_ref().is_some_and(|undo| undo.asks > 1);
-        let is_late_undo = direction == Direction::Undo && self.is_function(at) && has_failed;
-        let overtakers = if is_late_undo { self.overtakers(at) } else { Vec::new() };
-        let asked = Asked { is_late_undo, overtakers: &overtakers, ..self.instance.legs[at].asked(direction) };
+        let asked = self.instance.legs[at].asked(direction);
         match exchange.apply_reply(&mut self.instance.state, asked, &reply.kind, &reply.payload) {
             DecodedReply::Other => self.log_ignored(Some((at, direction)), IgnoredReason::NoAnswer, &reply.kind),
             DecodedReply::Unreadable(why) if exchange.fallible && self.needs_reply(at, direction) => {
                 self.fail_reply(at, &why);
                 self.proceed();
-            }
-            // also if it is not awaited, because its dead letter was redriven
-            DecodedReply::Unreadable(why) if is_late_undo => {
-                self.on_reply_lost(at, direction, format!("its result is not applied: {why}"));
             }
             DecodedReply::Unreadable(why) if self.awaits(at, direction) => {
                 self.log_leg(EntryKind::Unreadable, at, direction, Some(why.clone()));
@@ -229,12 +221,10 @@ impl<'a, S> Transition<'a, S> {
     }
     /// Asks again: the same operation in the same bytes, unless there was a definite answer.
     pub fn ask_again(&mut self, at: LegIndex, direction: Direction) {
-        // the state has the results of undos that were to follow this one
-        let keeps_input = direction == Direction::Undo && self.is_function(at) && !self.overtakers(at).is_empty();
         let request = self.request_mut(at, direction);
         if request.answer.take().is_some() {
             request.attempt += 1;
-            request.sent.take_if(|_| !keeps_input);
+            request.sent = None;
         }
         self.ask(at, direction);
     }

@@ -44,8 +44,6 @@ impl Leg {
             part: self.id.part(),
             element: element.map(|sent| sent.payload.as_str()),
             payload: command.map(|sent| sent.payload.as_str()),
-            is_late_undo: false,
-            overtakers: &[],
         }
     }
 }
@@ -99,7 +97,7 @@ impl<S> Transition<'_, S> {
             if !self.is_loop(at) {
                 continue;
             }
-            if !must_wait && self.is_to_be_undone(at) {
+            if !must_wait && self.is_to_be_undone(at) && self.blocking_undo(at).is_none() {
                 self.undo(at);
             }
             let leg = &self.instance.legs[at];

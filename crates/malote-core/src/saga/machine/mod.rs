@@ -4,6 +4,7 @@
 pub(crate) mod acts;
 pub(crate) mod advance;
 pub(crate) mod ending;
+mod failed_undos;
 pub(crate) mod faults;
 pub(crate) mod input;
 pub(crate) mod loops;

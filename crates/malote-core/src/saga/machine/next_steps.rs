@@ -16,8 +16,7 @@ use super::{
     working_state::{LegIndex, Transition},
 };
 use crate::saga::{
-    Answered, Direction, EntryKind, Instance, Leg, LegId, Status, StepRequest, StepState,
-    protocol::functions::LONGEST_ATTEMPT,
+    Direction, EntryKind, Instance, Leg, LegId, Status, StepRequest, StepState, protocol::functions::LONGEST_ATTEMPT,
 };
 
 impl<S> Transition<'_, S> {
@@ -157,7 +156,7 @@ impl<S> Transition<'_, S> {
     }
 
     /// Compensates stage by stage, in reverse. A failed compensation is reported and does not block those of earlier
-    /// stages. A function's result that cannot be applied does, because they may read it.
+    /// stages, unless they depend on it. A function's result that cannot be applied always does, because they may read it.
     fn unwind(&mut self) {
         for stage in (0..self.saga.stages.len()).rev() {
             let legs = self.legs_of(stage);
@@ -165,7 +164,7 @@ impl<S> Transition<'_, S> {
                 if !self.is_function(*at) {
                     self.forgo_reply(*at);
                 }
-                if self.is_to_be_undone(*at) && !self.is_loop(*at) {
+                if self.is_to_be_undone(*at) && !self.is_loop(*at) && self.blocking_undo(*at).is_none() {
                     self.undo(*at);
                 }
             }
@@ -176,6 +175,10 @@ impl<S> Transition<'_, S> {
             if let Some(leg) = legs.iter().map(|at| &self.instance.legs[*at]).find(|leg| leg.has_reply_fault()) {
                 return self.set_stuck(format!("{}: {}", leg.id, leg.state.reason().unwrap_or_default()));
             }
+            if let Some((waiting, failed)) = legs.iter().rev().find_map(|at| Some((*at, self.blocking_undo(*at)?))) {
+                let [waiting, failed] = [waiting, failed].map(|at| &self.instance.legs[at].id);
+                return self.set_stuck(format!("not undone: {failed}, on which the undo of {waiting} depends"));
+            }
         }
         let open: Vec<String> =
             self.instance.open().filter(|leg| leg.is_step()).map(|leg| leg.id.to_string()).collect();
@@ -183,38 +186,6 @@ impl<S> Transition<'_, S> {
             true => self.end(Status::Compensated, EntryKind::Compensated),
             false => self.set_stuck(format!("not undone: {}", open.join(", "))),
         }
-    }
-
-    /// The steps whose compensations were to follow this leg's, and have ended before it, because it had failed.
-    pub fn overtakers(&self, at: LegIndex) -> Vec<String> {
-        let Some((stage, step)) = self.step(at) else { return Vec::new() };
-        let undone =
-            (0..self.instance.legs.len()).filter(|other| self.instance.legs[*other].state == StepState::Undone);
-        let mut names = Vec::new();
-        for other in undone {
-            let Some((other_stage, other_step)) = self.step(other) else { continue };
-            let is_earlier_part = other < at && other_step.name == step.name && self.is_loop(at);
-            if other_stage < stage || is_earlier_part {
-                names.push(other_step.name.clone());
-            }
-        }
-        names.dedup();
-        names
-    }
-
-    pub fn is_failed_function_undo(&self, at: LegIndex) -> bool {
-        matches!(self.instance.legs[at].state, StepState::UndoFailed { .. })
-            && self.is_function(at)
-            && self.has_undo(at)
-    }
-
-    /// Leaves a failed compensation to `unwind` again, which resends several from last to first.
-    pub fn queue_undo(&mut self, at: LegIndex) {
-        let state = match self.instance.legs[at].doing.answer {
-            Some(Answered::Done) => StepState::Done,
-            _ => StepState::Unknown { reason: "its compensation is to be sent again".into() },
-        };
-        self.set_step_state(at, state);
     }
 
     pub fn undo(&mut self, at: LegIndex) {
@@ -230,7 +201,7 @@ impl<S> Transition<'_, S> {
         asked && !leg.has_reply_fault() && self.has_undo(at)
     }
 
-    fn has_undo(&self, at: LegIndex) -> bool {
+    pub fn has_undo(&self, at: LegIndex) -> bool {
         let Instance { state, on_request, .. } = &*self.instance;
         self.step(at).is_some_and(|(_, step)| step.has_undo(state, *on_request))
     }

@@ -1,15 +1,15 @@
-//! Undos that a version adds or removes, and undos that end out of order.
+//! Undos that a version adds or removes, and undos that fail.
 
 use super::{
     running::Run,
     versions::{Change, after, first, forbidden, parse, second},
     *,
 };
+use crate::port::AuditInfo;
 use crate::saga::{
     Input, SagaAction, Status,
     document::{Deployed, Fit, Upgrade, Waiver},
 };
-use crate::{event::Message, port::AuditInfo};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
@@ -70,7 +70,7 @@ fn an_upgrade_or_a_rollback_does_not_drop_an_undo_silently() {
         assert_eq!(refusal.is_some_and(|why| why.contains("whose undo version 2 lacks")), is_refused);
 
         let stored = [declared(&first(), undos), declared(&second(|_| {}), &real)];
-        let warnings = Deployed::new(&stored[..1], []).undos_lost_by_rollback(&stored[0], &stored);
+        let warnings = Deployed::new(&stored[..1], []).withheld_undos(&stored[0], &stored);
         assert_eq!(warnings.len(), usize::from(is_refused));
     }
 }
@@ -88,26 +88,6 @@ fn a_discarded_result_is_a_hazard_for_an_earlier_compensation_unless_it_follows_
         new.pointer_mut(writer).unwrap()["done"] = json!(["coupon"]);
         assert_eq!(forbidden(&Deployed::new(&[declared(&new, &Value::Null)], []), &[parse(&old)]), stopped, "{writer}");
     }
-}
-
-#[test]
-fn a_retried_undo_gets_its_steps_result_although_another_undo_has_replaced_it() {
-    let step =
-        |name, undo| format!("{{'send':'do','name':'{name}','stuck_on_failure':true,'done':['n'],'undo':[{undo}]}}");
-    let (first, second) = (step("a", "{'send':'undo','done':['n']}"), step("b", "{'send':'undo','fields':['n']}"));
-    let document = document(&format!("{first},{second}"));
-    let mut run = Run::start(&document, "{'id':'k'}");
-    run.reply("did", "{'n':1}");
-    run.feed(Input::Act(AuditInfo { actor: "a".into(), reason: "r".into() }, SagaAction::Compensate));
-    run.reply("did", "{'n':500}");
-    let undo = run.sent.remove(0);
-    run.feed(Input::GivenUp { operation: undo.address.operation.clone(), reason: "it has failed".into() });
-    run.reply("undone", "{'n':0}");
-
-    let leg = &undo.address.operation.leg;
-    let reply = Message { kind: "did".into(), payload: r#"{"n":500}"#.into(), ..undo.message.clone() };
-    let input = document.function(leg, "undo").unwrap().with_result(&run.instance, leg, &reply, &undo.message.payload);
-    assert_eq!(input.as_deref(), Some(&br#"{"n":500}"#[..]));
 }
 
 #[test]
@@ -133,64 +113,6 @@ fn a_discarded_result_is_a_hazard_if_a_condition_or_an_end_event_reads_it() {
 }
 
 #[test]
-fn a_retried_undo_does_not_overwrite_the_results_of_those_that_were_to_follow_it() {
-    // what the failed undo reads and returns, what the other returns, and the outcome
-    let cases = [
-        ("'n'", "{'n':1}", "{'n':2}", Status::Stuck, 2),
-        ("'id'", "{'n':1}", "{'n':2}", Status::Stuck, 2),
-        ("'n'", "{'n':0}", "{'n':2}", Status::Compensated, 2),
-        ("'id'", "{'n':2}", "{'n':2}", Status::Compensated, 2),
-        ("'n'", "{'n':1}", "{'n':0}", Status::Stuck, 0),
-    ];
-    for (reads, late, other, status, n) in cases {
-        let undo = format!("{{'send':'undo','fields':[{reads}],'done':['n']}}");
-        let step = |name| format!("{{'send':'do','name':'{name}','stuck_on_failure':true,'undo':[{undo}]}}");
-        let steps = format!("{},{},{{'send':'do','pivot':true}}", step("a"), step("b"));
-        let mut run = Run::start(&document(&steps), "{'id':'k'}");
-        for kind in ["did", "did", "no"] {
-            run.reply(kind, "{}");
-        }
-        run.feed(Input::GivenUp { operation: run.sent[0].address.operation.clone(), reason: "it has failed".into() });
-        run.sent.swap(0, 1);
-        run.reply("undone", other);
-        run.reply("undone", late);
-        assert_eq!(run.instance.status, status, "{reads} {late} {other}");
-        assert!(run.instance.state.contains(&format!("\"n\":{n}")), "{reads} {late} {other}: {}", run.instance.state);
-        let reason = run.instance.legs[1].state.reason();
-        assert_eq!(reason.is_some_and(|it| it.contains("`state.n` already")), status == Status::Stuck, "{reason:?}");
-    }
-}
-
-#[test]
-fn failed_undos_are_retried_from_last_to_first_and_lose_no_update() {
-    let step = |rest| {
-        format!("{{'send':'do',{rest},'stuck_on_failure':true,'undo':[{{'send':'undo','fields':['n'],'done':['n']}}]}}")
-    };
-    let steps = ["'name':'a'", "'name':'b'", "'name':'c'"].map(step).join(",");
-    for steps in [steps, step("'name':'a','each':{'in':'state.list'}")] {
-        for (result, status) in [("{'n':0}", Status::Compensated), ("{'n':1}", Status::Stuck)] {
-            let mut run =
-                Run::start(&document(&format!("{steps},{{'send':'do','pivot':true}}")), "{'id':'k','list':[1,2,3]}");
-            for kind in ["did", "did", "did", "no"] {
-                run.reply(kind, "{}");
-            }
-            let mut failed = Vec::new();
-            while let Some(undo) = run.sent.pop() {
-                failed.push(undo.address.operation.clone());
-                run.feed(Input::GivenUp { operation: undo.address.operation, reason: "it has failed".into() });
-            }
-            assert_eq!(failed.len(), 3);
-            run.feed(Input::Act(AuditInfo { actor: "a".into(), reason: "r".into() }, SagaAction::Retry { step: None }));
-            for operation in &failed {
-                assert_eq!(Vec::from_iter(run.sent.iter().map(|send| &send.address.operation)), [operation]);
-                run.reply("undone", result);
-            }
-            assert_eq!(run.instance.status, status, "{steps}: {result}");
-        }
-    }
-}
-
-#[test]
 fn a_step_that_needs_an_undo_does_not_run_for_a_saga_that_cannot_call_it() {
     fn without_undo(document: &mut Value) {
         document["steps"][0].as_object_mut().unwrap().remove("undo");
@@ -209,5 +131,57 @@ fn a_step_that_needs_an_undo_does_not_run_for_a_saga_that_cannot_call_it() {
     {
         let fit = rolled_back.fit(&declared(&newer, undos), "hold", &[]);
         assert!(matches!(fit, Fit::Ahead { is_compatible } if is_compatible == stands_in), "{newer}");
+    }
+}
+
+/// Fails every undo that is sent after three steps or parts with these undos, and retries the saga. Returns the failed legs.
+fn fail_and_retry(undos: &[&str]) -> Vec<String> {
+    let steps = undos.iter().enumerate().map(|(number, undo)| {
+        let each = if undos.len() == 1 { ",'each':{'in':'state.list'}" } else { "" };
+        format!("{{'send':'do','name':'s{number}','stuck_on_failure':true{each},'undo':[{{'send':'undo',{undo}}}]}},")
+    });
+    let document = document(&format!("{}{{'send':'do','pivot':true}}", String::from_iter(steps)));
+    let mut run = Run::start(&document, "{'id':'k','list':[1,2,3]}");
+    for kind in ["did", "did", "did", "no"] {
+        run.reply(kind, "{}");
+    }
+    let mut failed = Vec::new();
+    while let Some(undo) = run.sent.pop() {
+        failed.push(undo.address.operation.leg.to_string());
+        run.feed(Input::GivenUp { operation: undo.address.operation, reason: "it has failed".into() });
+    }
+    assert_eq!(run.instance.status, Status::Stuck, "{undos:?}");
+
+    run.feed(Input::Act(AuditInfo { actor: "a".into(), reason: "r".into() }, SagaAction::Retry { step: None }));
+    for at in (0..3).rev() {
+        let sent = Vec::from_iter(run.sent.iter().map(|send| &send.address.operation.leg));
+        assert_eq!(sent, [&run.instance.legs[at].id], "{undos:?}");
+        // an undo that reads the field gets the previous result
+        let payload: Value = serde_json::from_slice(&run.sent[0].message.payload).unwrap();
+        let state: Value = serde_json::from_str(&run.instance.state).unwrap();
+        assert!(payload.get("n").is_none_or(|n| *n == state["n"]), "{undos:?}: {payload}, {state}");
+        run.reply("undone", &format!("{{'n':{}}}", at + 1));
+    }
+    assert_eq!(run.instance.status, Status::Compensated, "{undos:?}");
+    failed
+}
+
+#[test]
+fn a_failed_undo_holds_back_those_that_share_its_state_and_a_retry_keeps_their_order() {
+    let (neither, reads, sets, both) =
+        ("'fields':['id']", "'fields':['n']", "'done':['n']", "'fields':['n'],'done':['n']");
+    let cases: [(&[&str], usize); 9] = [
+        (&[neither; 3], 3),
+        (&[reads; 3], 3),
+        (&[both; 3], 1),
+        (&[neither, reads, sets], 1),
+        (&[sets, neither, reads], 2),
+        (&[sets, neither, sets], 2),
+        (&[reads], 3),
+        (&[both], 1),
+        (&["'done':{'map[part]':'reply.n'}"], 3),
+    ];
+    for (undos, count) in cases {
+        assert_eq!(fail_and_retry(undos).len(), count, "{undos:?}");
     }
 }
