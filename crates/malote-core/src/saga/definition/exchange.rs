@@ -24,6 +24,8 @@ pub(crate) struct Asked<'a> {
     pub element: Option<&'a str>,
     /// The payload of the command, unless the reply is a signal or an operator's.
     pub payload: Option<&'a str>,
+    /// Whether the step has been undone before its reply.
+    pub is_undone: bool,
 }
 
 /// A decoded answer.

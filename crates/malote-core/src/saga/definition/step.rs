@@ -57,8 +57,10 @@ pub(crate) struct StepDef<S> {
     pub add_result: Option<AddResultFn<S>>,
     /// Whether a compensation of a function changes the state, so that the next one of its loop must wait for it.
     pub has_undo_result: bool,
-    /// For a function, the earlier steps whose compensations share state with its own. A loop may list itself.
+    /// The earlier steps whose compensations share state with its own. A loop may list itself.
     pub dependent_undos: Vec<String>,
+    /// For a function, the earlier and parallel steps whose compensations use its result. A loop may list itself.
+    pub result_readers: Vec<String>,
     pub when: Option<Condition<S>>,
     pub undos: Vec<Undo<S>>,
     pub nothing_to_undo: bool,
@@ -185,6 +187,7 @@ impl<S: 'static, C: Command, K> Step<S, C, K> {
             add_result: None,
             has_undo_result: false,
             dependent_undos: Vec::new(),
+            result_readers: Vec::new(),
             when,
             undos,
             nothing_to_undo,

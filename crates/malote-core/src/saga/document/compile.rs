@@ -18,7 +18,7 @@ use super::{
     parts::Each,
     path::{Root, Scope},
     stale_reads::Conflicts,
-    undos,
+    undo_order,
     value::{Mapping, Value, split_target},
 };
 use crate::{
@@ -83,7 +83,8 @@ fn step_definition(document: &Document, (stage, step): Placed<'_>, policy: Optio
         // the service retries a failing function itself, so a resent command would only queue behind it
         forward.policy.get_or_insert(Policy::default().attempts(1));
     }
-    let add_result = forward.is_function.then(|| result_adder(document, step));
+    let is_function = forward.is_function;
+    let add_result = is_function.then(|| result_adder(document, step));
     StepDef {
         name: step.name.clone(),
         forward,
@@ -91,7 +92,12 @@ fn step_definition(document: &Document, (stage, step): Placed<'_>, policy: Optio
         element: element_reader(&document.model, (stage, step)),
         add_result,
         has_undo_result: step.undo.iter().any(|undo| !undo.done.is_empty()),
-        dependent_undos: undos::dependent_on(&document.model, (stage, step)),
+        dependent_undos: undo_order::dependent_undos(&document.model, (stage, step)),
+        result_readers: if is_function {
+            undo_order::result_readers(&document.model, (stage, step))
+        } else {
+            Vec::new()
+        },
         when: condition(&step.request),
         undos: step.undo.iter().map(undo).collect(),
         nothing_to_undo: step.nothing_to_undo || step.request.command().is_none(),
@@ -133,7 +139,14 @@ fn exchange(document: &Document, step: &Step, request: &Request, policy: Option<
     let each = step.each.clone();
     let may_overwrite_updates = step.is_function() && model.is_concurrent(step);
     let conflicts = Conflicts::of(&model, step, request);
-    let evaluator = Arc::new(Evaluator { model, request: request.clone(), each, may_overwrite_updates, conflicts });
+    let evaluator = Arc::new(Evaluator {
+        model,
+        request: request.clone(),
+        each,
+        is_function: step.is_function(),
+        may_overwrite_updates,
+        conflicts,
+    });
     let shared = Arc::clone(&evaluator);
     let apply_reply = move |state: &mut State, asked: Asked<'_>, answer: Answered, payload: &[u8]| {
         shared.apply(state, asked, answer, payload)
@@ -160,6 +173,7 @@ struct Evaluator {
     model: Arc<Model>,
     request: Request,
     each: Option<Each>,
+    is_function: bool,
     /// Whether it is a function that runs beside others, whose updates it could overwrite.
     may_overwrite_updates: bool,
     conflicts: Conflicts,
@@ -198,8 +212,10 @@ impl Evaluator {
         // The sidecar may refuse in the function's place, once the saga is compensating. That refusal lacks the fields
         // that the mapping `refused` reads.
         let is_called_off = payload == CALLED_OFF.as_bytes();
+        // A function's undo has run without this result, so the undos of other steps must not see it either.
+        let is_too_late = asked.is_undone && self.is_function;
         let no_update = Mapping::default();
-        let update = if is_called_off { &no_update } else { self.update(answer) };
+        let update = if is_called_off || is_too_late { &no_update } else { self.update(answer) };
         let part = self.part(update, state, asked)?;
         let mut values = update.evaluate(Scope { state, reply: Some(&*reply), part: part.as_deref(), part_name })?;
         // A function computes its result from the input that it was `sent`. If another one has changed those fields

@@ -51,6 +51,7 @@ mod state;
 #[cfg(test)]
 mod tests;
 mod time;
+mod undo_order;
 mod undos;
 mod upgrade;
 mod value;

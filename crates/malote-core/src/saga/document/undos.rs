@@ -1,4 +1,4 @@
-//! Tells which undos of a version run a function of the application, and which depend on one another.
+//! Tells which undos of a version run a function of the application.
 //!
 //! A library gives an *empty* undo to a transactional step that has none, so that the step cannot run after a cancellation. The
 //! document is the same with an empty undo as with a *real* one. Suppose that version 2 removes the undo of "reserve". An order of
@@ -6,9 +6,8 @@
 
 use super::{
     Deployed, Document,
-    calls::{Call, Placed, Role},
-    model::{Model, Request, Step},
-    value::split_target,
+    calls::{Call, Role},
+    model::{Request, Step},
 };
 use serde_json::Value;
 use std::{collections::BTreeSet, sync::Arc};
@@ -56,23 +55,6 @@ pub(super) fn lacking_in<'d>(document: &'d Document, other: &Document) -> Vec<&'
     let lacking =
         document.model.calls().filter(|call| document.is_real_undo(*call) == Some(true) && is_empty_in_other(*call));
     lacking.filter_map(|call| Some(call.step()?.name.as_str())).collect()
-}
-
-/// The steps whose undos follow this step's, and set a field that it uses, or use one that it sets.
-pub(super) fn dependent_on(model: &Model, (stage, step): Placed<'_>) -> Vec<String> {
-    let affects = |writer: &Step, other: &Step| {
-        let targets = writer.undo.iter().flat_map(Request::updates).flat_map(|update| update.0.keys());
-        targets.map(|target| split_target(target)).any(|(field, is_entry)| {
-            // each part of a loop sets its own entry
-            let is_shared = !is_entry || writer.name != other.name;
-            other.undo_sends(field) || other.undo_tests(field) || (is_shared && other.undo_writes(field))
-        })
-    };
-    let following = model
-        .placed_steps()
-        .filter(|(other_stage, other)| *other_stage < stage || (other.name == step.name && step.is_loop()));
-    let dependent = following.filter(|(_, other)| affects(step, other) || affects(other, step));
-    dependent.map(|(_, other)| other.name.clone()).collect()
 }
 
 impl Deployed {

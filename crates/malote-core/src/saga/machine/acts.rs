@@ -131,6 +131,9 @@ impl<S> Transition<'_, S> {
         };
         let (Some(exchange), Some(answer)) = (self.exchange(at, direction), answer) else {
             return match direction {
+                Direction::Undo if self.is_undo_result_needed(at) => {
+                    Err("another compensation waits for this one's result; provide it as the reply, or {} if it changes nothing".into())
+                }
                 Direction::Undo => Ok(()),
                 // the fault may be that no reply can be applied
                 Direction::Do if self.instance.legs[at].has_fault() => Ok(()),

@@ -135,6 +135,7 @@ mod tests {
             add_result: None,
             has_undo_result: false,
             dependent_undos: Vec::new(),
+            result_readers: Vec::new(),
             when: None,
             undos: vec![Undo { exchange: exchange("otherwise"), when: None, on_request: false }],
             nothing_to_undo: false,

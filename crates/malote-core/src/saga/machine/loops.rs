@@ -44,6 +44,7 @@ impl Leg {
             part: self.id.part(),
             element: element.map(|sent| sent.payload.as_str()),
             payload: command.map(|sent| sent.payload.as_str()),
+            is_undone: direction == Direction::Do && self.state == StepState::Undone,
         }
     }
 }
@@ -97,7 +98,7 @@ impl<S> Transition<'_, S> {
             if !self.is_loop(at) {
                 continue;
             }
-            if !must_wait && self.is_to_be_undone(at) && self.blocking_undo(at).is_none() {
+            if !must_wait && self.may_undo(at, legs) {
                 self.undo(at);
             }
             let leg = &self.instance.legs[at];

@@ -4,7 +4,6 @@
 pub(crate) mod acts;
 pub(crate) mod advance;
 pub(crate) mod ending;
-mod failed_undos;
 pub(crate) mod faults;
 pub(crate) mod input;
 pub(crate) mod loops;
@@ -12,5 +11,6 @@ mod next_steps;
 pub(crate) mod output;
 pub(crate) mod signals;
 pub(crate) mod timers;
+mod undo_order;
 pub(crate) mod upgrade_request;
 pub(crate) mod working_state;

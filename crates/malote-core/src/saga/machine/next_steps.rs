@@ -164,7 +164,7 @@ impl<S> Transition<'_, S> {
                 if !self.is_function(*at) {
                     self.forgo_reply(*at);
                 }
-                if self.is_to_be_undone(*at) && !self.is_loop(*at) && self.blocking_undo(*at).is_none() {
+                if !self.is_loop(*at) && self.may_undo(*at, &legs) {
                     self.undo(*at);
                 }
             }
@@ -178,6 +178,10 @@ impl<S> Transition<'_, S> {
             if let Some((waiting, failed)) = legs.iter().rev().find_map(|at| Some((*at, self.blocking_undo(*at)?))) {
                 let [waiting, failed] = [waiting, failed].map(|at| &self.instance.legs[at].id);
                 return self.set_stuck(format!("not undone: {failed}, on which the undo of {waiting} depends"));
+            }
+            if self.end_mutual_wait(&legs) {
+                // the command may have failed to be built
+                return self.unwind();
             }
         }
         let open: Vec<String> =

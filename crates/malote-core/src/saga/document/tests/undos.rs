@@ -152,7 +152,7 @@ fn fail_and_retry(undos: &[&str]) -> Vec<String> {
     }
     assert_eq!(run.instance.status, Status::Stuck, "{undos:?}");
 
-    run.feed(Input::Act(AuditInfo { actor: "a".into(), reason: "r".into() }, SagaAction::Retry { step: None }));
+    act(&mut run, SagaAction::Retry { step: None });
     for at in (0..3).rev() {
         let sent = Vec::from_iter(run.sent.iter().map(|send| &send.address.operation.leg));
         assert_eq!(sent, [&run.instance.legs[at].id], "{undos:?}");
@@ -184,4 +184,88 @@ fn a_failed_undo_holds_back_those_that_share_its_state_and_a_retry_keeps_their_o
     for (undos, count) in cases {
         assert_eq!(fail_and_retry(undos).len(), count, "{undos:?}");
     }
+}
+
+/// A function step with these members, and an undo with those.
+fn function(name: &str, members: &str, undo: &str) -> String {
+    format!("{{'send':'do','name':'{name}','stuck_on_failure':true,{members},'undo':[{{'send':'undo',{undo}}}]}}")
+}
+
+fn act(run: &mut Run, action: SagaAction) {
+    run.feed(Input::Act(AuditInfo { actor: "a".into(), reason: "r".into() }, action));
+}
+
+fn fail_last(run: &mut Run) {
+    let operation = run.sent.pop().unwrap().address.operation;
+    run.feed(Input::GivenUp { operation, reason: "it has failed".into() });
+}
+
+#[test]
+fn an_undo_gets_the_late_result_of_another_step_unless_that_was_undone_without_it() {
+    let (wallet, hotel) =
+        (function("wallet", "'fields':['id']", "'fields':['n']"), function("hotel", "'done':['n']", "'fields':['id']"));
+    for steps in [format!("{wallet},{hotel}"), format!("{{'parallel':[{wallet},{hotel}]}}")] {
+        for (has_undo_failed, is_result_first) in [(false, true), (true, true), (false, false)] {
+            let mut run = Run::start(&document(&steps), "{'id':'k'}");
+            run.reply("did", "{}");
+            act(&mut run, SagaAction::Compensate);
+            assert_eq!(run.payloads(), ["{}", "{'id':'k'}"], "{steps}");
+            if has_undo_failed {
+                fail_last(&mut run);
+                assert_eq!((run.instance.status, run.sent.len()), (Status::Stuck, 1), "{steps}");
+                act(&mut run, SagaAction::Retry { step: None });
+            }
+            let mut replies = [("did", "{'n':30}"), ("undone", "{}")];
+            if !is_result_first {
+                replies.reverse();
+                run.sent.swap(0, 1);
+            }
+            replies.into_iter().for_each(|(kind, payload)| run.reply(kind, payload));
+            let n = if is_result_first { 30 } else { 0 };
+            assert_eq!(run.payloads(), [format!("{{'n':{n}}}")], "{steps}");
+            assert!(run.instance.state.contains(&format!("\"n\":{n}")), "{steps}: {}", run.instance.state);
+        }
+    }
+}
+
+#[test]
+fn parallel_undos_that_await_each_others_steps_run_one_after_another() {
+    let (a, b) =
+        (function("a", "'done':['n']", "'fields':['flag']"), function("b", "'done':['flag']", "'fields':['n']"));
+    let mut run = Run::start(&document(&format!("{{'parallel':[{a},{b}]}}")), "{'id':'k'}");
+    run.sent.clear();
+    act(&mut run, SagaAction::Compensate);
+    for payload in ["{'n':0}", "{'flag':false}"] {
+        assert_eq!(run.payloads(), [payload]);
+        run.reply("undone", "{}");
+    }
+    assert_eq!(run.instance.status, Status::Compensated);
+}
+
+#[test]
+fn a_function_waits_for_a_failed_command_and_is_not_released_without_its_result() {
+    let (wallet, book) = (
+        function("wallet", "'fields':['id']", "'fields':['n']"),
+        "{'send':'do','name':'book','undo':[{'send':'undo','done':['n']}]}",
+    );
+    let mut run = Run::start(&document(&format!("{wallet},{book},{{'send':'do','pivot':true}}")), "{'id':'k'}");
+    ["did", "did", "no"].into_iter().for_each(|kind| run.reply(kind, "{}"));
+    fail_last(&mut run);
+    act(&mut run, SagaAction::Skip { step: "book".into(), answer: None });
+    assert_eq!((run.instance.status, run.sent.len()), (Status::Stuck, 0));
+    act(&mut run, SagaAction::Skip { step: "book".into(), answer: Some(r#"{"n":30}"#.into()) });
+    assert_eq!(run.payloads(), ["{'n':30}"]);
+}
+
+#[test]
+fn the_list_of_a_loop_stays_while_its_undo_has_failed() {
+    let (filter, fly) = (
+        function("filter", "'fields':['id']", "'done':['list']"),
+        function("fly", "'each':{'in':'state.list'}", "'fields':{'p':'part'}"),
+    );
+    let mut run =
+        Run::start(&document(&format!("{filter},{fly},{{'send':'do','pivot':true}}")), "{'id':'k','list':[1]}");
+    ["did", "did", "no"].into_iter().for_each(|kind| run.reply(kind, "{}"));
+    fail_last(&mut run);
+    assert_eq!((run.instance.status, run.sent.len()), (Status::Stuck, 0));
 }
