@@ -45,6 +45,11 @@ pub trait ErasedSaga: Send + Sync + 'static {
     fn is_function(&self, _step: &str) -> bool {
         false
     }
+    /// Whether an instance's state selects a compensation for a step.
+    #[doc(hidden)]
+    fn has_undo(&self, _instance: &Stored, _step: &str) -> bool {
+        false
+    }
 }
 
 impl<S: Serialize + DeserializeOwned + 'static> ErasedSaga for Saga<S> {
@@ -58,6 +63,11 @@ impl<S: Serialize + DeserializeOwned + 'static> ErasedSaga for Saga<S> {
 
     fn is_function(&self, step: &str) -> bool {
         self.find(step).is_some_and(|(_, step)| step.forward.is_function)
+    }
+
+    fn has_undo(&self, instance: &Stored, step: &str) -> bool {
+        let Ok(state) = serde_json::from_str(&instance.state) else { return false };
+        self.find(step).is_some_and(|(_, step)| step.has_undo(&state, instance.on_request))
     }
 
     fn check(&self) -> Result<(), crate::saga::BadDefinition> {

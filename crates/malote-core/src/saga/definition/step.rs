@@ -59,7 +59,7 @@ pub(crate) struct StepDef<S> {
     pub has_undo_result: bool,
     /// The earlier steps whose compensations share state with its own. A loop may list itself.
     pub dependent_undos: Vec<String>,
-    /// For a function, the earlier and parallel steps whose compensations use its result. A loop may list itself.
+    /// The earlier and parallel steps whose compensations use its result. A loop may list itself.
     pub result_readers: Vec<String>,
     pub when: Option<Condition<S>>,
     pub undos: Vec<Undo<S>>,

@@ -83,8 +83,7 @@ fn step_definition(document: &Document, (stage, step): Placed<'_>, policy: Optio
         // the service retries a failing function itself, so a resent command would only queue behind it
         forward.policy.get_or_insert(Policy::default().attempts(1));
     }
-    let is_function = forward.is_function;
-    let add_result = is_function.then(|| result_adder(document, step));
+    let add_result = forward.is_function.then(|| result_adder(document, step));
     StepDef {
         name: step.name.clone(),
         forward,
@@ -93,11 +92,7 @@ fn step_definition(document: &Document, (stage, step): Placed<'_>, policy: Optio
         add_result,
         has_undo_result: step.undo.iter().any(|undo| !undo.done.is_empty()),
         dependent_undos: undo_order::dependent_undos(&document.model, (stage, step)),
-        result_readers: if is_function {
-            undo_order::result_readers(&document.model, (stage, step))
-        } else {
-            Vec::new()
-        },
+        result_readers: undo_order::result_readers(&document.model, (stage, step)),
         when: condition(&step.request),
         undos: step.undo.iter().map(undo).collect(),
         nothing_to_undo: step.nothing_to_undo || step.request.command().is_none(),

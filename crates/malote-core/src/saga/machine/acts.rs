@@ -131,10 +131,13 @@ impl<S> Transition<'_, S> {
         };
         let (Some(exchange), Some(answer)) = (self.exchange(at, direction), answer) else {
             return match direction {
-                Direction::Undo if self.is_undo_result_needed(at) => {
-                    Err("another compensation waits for this one's result; provide it as the reply, or {} if it changes nothing".into())
-                }
-                Direction::Undo => Ok(()),
+                Direction::Undo => match self.exchange(at, direction).filter(|_| self.is_undo_result_needed(at)) {
+                    Some(undo) => {
+                        let (name, fields) = (&undo.types.done.name, undo.fields());
+                        Err(format!("another compensation needs the reply; provide it as JSON of {name}{fields}"))
+                    }
+                    None => Ok(()),
+                },
                 // the fault may be that no reply can be applied
                 Direction::Do if self.instance.legs[at].has_fault() => Ok(()),
                 // most functions change nothing

@@ -4,7 +4,7 @@
 //! `refunded`. If the second went ahead, the retry of the first would still have its old input, and refund again. So an undo waits for a
 //! failed one if either sets a field that the other uses.
 //!
-//! Likewise, it waits for a function that has yet to answer, if it uses that result. Once that function is undone, no result can follow.
+//! Likewise, it waits for a step that has yet to answer, if it uses that result, until that step is undone.
 
 use super::working_state::{LegIndex, Transition};
 use crate::saga::{Answered, StepState};
@@ -14,10 +14,11 @@ impl<S> Transition<'_, S> {
         matches!(self.instance.legs[at].state, StepState::UndoFailed { .. })
     }
 
-    /// Whether the undo of `at` uses a result that the function of `other` may yet return.
+    /// Whether the undo of `at` uses a result that `other` may yet return. Two commands do not wait for each other.
     fn lacks_result_of(&self, at: LegIndex, other: LegIndex) -> bool {
         let name = &self.instance.legs[at].id.step;
         self.instance.legs[other].doing.answer.is_none()
+            && (self.is_function(at) || self.is_function(other))
             && self.step(other).is_some_and(|(_, step)| step.result_readers.contains(name))
     }
 

@@ -50,9 +50,12 @@ fn follows_compensation(code: &dyn ErasedSaga, instance: &Stored, reply: &Reply)
         return Ok(false);
     }
     // Its result may satisfy the condition of a compensation, so try it on a copy.
-    let turn = code.advance_stored(&mut instance.clone(), Input::Reply(reply.clone()))?;
+    let mut copy = instance.clone();
+    let turn = code.advance_stored(&mut copy, Input::Reply(reply.clone()))?;
     let is_undone = turn.sends.iter().any(|send| send.address.undoes.as_ref() == Some(&reply.operation));
-    Ok(!is_undone)
+    // the compensation may still wait for another step
+    let is_held_back = !copy.status.is_final() && code.has_undo(&copy, &leg.id.step);
+    Ok(!is_undone && !is_held_back)
 }
 
 impl Case<'_> {
@@ -119,4 +122,35 @@ fn answers_one_command(code: &dyn ErasedSaga, kind: &str) -> bool {
     let commands = steps.iter().flat_map(|step| step.undone_by.iter().map(|undo| &undo.asks).chain([&step.asks]));
     let answered = commands.filter(|command| command.answers().any(|answer| answer.name == kind));
     answered.count() == 1
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{
+        port::AuditInfo,
+        saga::{SagaAction, document::Document},
+    };
+    use serde_json::json;
+
+    #[test]
+    fn a_success_whose_undo_waits_for_another_step_is_no_orphan() {
+        let step = |name, sets, reads| {
+            let undo = json!([{"send": "undo", "fields": [reads]}]);
+            json!({"name": name, "send": "do", "stuck_on_failure": true, "done": [sets], "undo": undo})
+        };
+        let document = json!({
+            "saga": "s", "version": 1, "key": "id", "defaults": {"a": 0, "b": 0},
+            "state": {"id": "string", "a": "integer", "b": "integer"},
+            "messages": {"do": {"done": "did"}, "undo": {"done": "undone"}},
+            "steps": [{"parallel": [step("cabin", "a", "b"), step("ferry", "b", "id")]}],
+        });
+        let saga = Document::parse(&document.to_string()).unwrap().saga();
+        let mut instance = saga.begin_stored(uuid::Uuid::nil(), r#"{"id":"k"}"#.into()).unwrap();
+        let operation = saga.advance_stored(&mut instance, Input::Started).unwrap().sends.remove(0).address.operation;
+        let cancel = Input::Act(AuditInfo { actor: "a".into(), reason: "r".into() }, SagaAction::Compensate);
+        assert_eq!(saga.advance_stored(&mut instance, cancel).unwrap().sends.len(), 1);
+        let reply = Reply { operation, kind: "did".into(), payload: r#"{"a":1}"#.into(), envelope: None };
+        assert!(matches!(follows_compensation(&saga, &instance, &reply), Ok(false)));
+    }
 }

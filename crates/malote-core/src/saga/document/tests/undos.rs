@@ -229,6 +229,17 @@ fn an_undo_gets_the_late_result_of_another_step_unless_that_was_undone_without_i
 }
 
 #[test]
+fn the_undo_of_a_function_waits_for_the_result_of_a_parallel_command() {
+    let wallet = function("wallet", "'fields':['id']", "'fields':['n']");
+    let book = "{'send':'do','name':'book','done':['n'],'undo':[{'send':'undo'}]}";
+    let mut run = Run::start(&document(&format!("{{'parallel':[{wallet},{book}]}}")), "{'id':'k'}");
+    run.reply("did", "{}");
+    act(&mut run, SagaAction::Compensate);
+    run.reply("did", "{'n':30}");
+    assert_eq!(run.payloads(), ["{}", "{'n':30}"]);
+}
+
+#[test]
 fn parallel_undos_that_await_each_others_steps_run_one_after_another() {
     let (a, b) =
         (function("a", "'done':['n']", "'fields':['flag']"), function("b", "'done':['flag']", "'fields':['n']"));
