@@ -22,6 +22,10 @@
 INSERT INTO malote.operation AS o (consumer, id, fingerprint) VALUES ($1, $2, $3)
 ON CONFLICT (consumer, id) DO UPDATE SET compensated = true, at = excluded.at WHERE o.reference IS NOT NULL AND o.type IS NULL
 
+-- name: check_compensated
+-- Returns a row if the compensation of operation $2 of consumer $1 has arrived before its deferred reply.
+SELECT FROM malote.operation WHERE consumer = $1 AND id = $2 AND compensated
+
 -- name: check_deferred
 -- Whether the reply to operation $2 of consumer $1 was deferred.
 SELECT route IS NOT NULL FROM malote.operation WHERE consumer = $1 AND id = $2

@@ -48,6 +48,18 @@ impl Postgres {
         found.map_err(|error| Problem::from(error).while_doing(SENDING_REPLY))
     }
 
+    /// Whether an operation's compensation has arrived before its deferred reply.
+    pub async fn is_compensated_in(
+        &self,
+        tx: &mut PgConnection,
+        consumer: &str,
+        operation: &OperationId,
+    ) -> Result<bool, StoreError> {
+        let query = self.inner.sql.check_compensated.query().bind(consumer).bind(operation_id(operation));
+        let found = query.fetch_optional(tx).await;
+        found.map(|row| row.is_some()).map_err(|error| self.inner.failed("checking for a compensation", error))
+    }
+
     pub async fn store_deferred_reply_in(
         &self,
         tx: &mut PgConnection,

@@ -205,6 +205,7 @@ statements!(Statements in STORE:
     check_anchor,
     check_anchor_row,
     check_calls,
+    check_compensated,
     check_deferred,
     check_earlier_sidecars,
     check_handover,

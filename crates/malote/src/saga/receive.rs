@@ -55,7 +55,7 @@ impl<S: ServiceStore> Coordinator<S> {
             let next = self.recover(tx, (message.saga, &loaded), &mut facts, Trigger::Message(&message)).await?;
             match (next, facts.code, loaded) {
                 (Next::Advance, Some(code), Loaded::Present(instance)) => {
-                    let mut turn = self.run_turn(tx, code, instance, message.input.clone(), locals).await?;
+                    let mut turn = self.run_turn(tx, code, instance, message.input_for(code), locals).await?;
                     turn.attribute_to(&message)?;
                     unit.save_at_flush(turn.change);
                     published.extend(turn.messages);

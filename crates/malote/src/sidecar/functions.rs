@@ -123,9 +123,15 @@ impl Functions {
     ) -> Result<(), StoreError> {
         let store = self.outbox.store();
         let mut tx = self.outbox.begin().await?;
-        let state = store.recall(&mut tx, &self.service, undone).await?;
+        let reply = match store.recall(&mut tx, &self.service, undone).await? {
+            // `send_reply` has told the sender of a later one that it must reverse the work itself
+            OperationState::Answered(reply) if !store.is_compensated_in(&mut tx, &self.service, undone).await? => {
+                Some(reply)
+            }
+            _ => None,
+        };
         tx.rollback().await?;
-        if let OperationState::Answered(reply) = state
+        if let Some(reply) = reply
             && let Some(saga) = store.saga(undone.saga).await?
             && let Some(payload) = compensation.with_result(&saga, &undone.leg, &reply, &event.payload)
         {

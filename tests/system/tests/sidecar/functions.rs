@@ -86,6 +86,30 @@ async fn a_compensation_gets_the_result_and_the_key_of_a_step_that_it_was_sent_b
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_deferred_result_after_the_arrival_of_its_undo_reaches_neither_that_nor_the_state() {
+    let Some(mut scene) = Scene::with_saga(&booking(1)).await else { return };
+    scene.start_job(1).await;
+    let step = scene.next().await;
+    let mut tx = scene.admit(&step).await.expect("it is admitted");
+    run(&mut tx, "SELECT malote.reply_later('room')").await.unwrap();
+    tx.commit().await.unwrap();
+    step.answer(204, &[]);
+    assert!(scene.ask("cancel_saga('app', 'job', '1', 'too dear')").await);
+
+    let first = scene.next().await;
+    let reply = r#"SELECT malote.send_reply('app', 'room', 'book.done', '{"hold": 7}')"#;
+    assert_eq!(scene.until_rows(reply, 1).await, ["compensated"]);
+    scene.until_rows("SELECT what FROM malote.saga_log WHERE what = 'done' AND direction = 'do'", 1).await;
+    first.answer(500, &[("malote-reject", "a bug")]);
+    scene.until_saga("status = 'stuck'").await;
+    scene.malote(&["saga", "retry", "--stuck", "--actor", "test", "--reason", "fixed", "--yes"]);
+    let second = scene.next().await;
+    assert_eq!(second.event()["data"], json!({"n": 1}));
+    scene.reply_with(second, "book.undo.done", "{}").await;
+    scene.until_saga("status = 'compensated' AND state NOT LIKE '%hold%'").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_refusal_waits_for_an_unanswered_attempt_whose_success_is_recorded() {
     let Some(mut scene) = Scene::with_saga(&booking(1)).await else { return };
     scene.start_job(1).await;

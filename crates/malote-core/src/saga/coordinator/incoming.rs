@@ -9,8 +9,8 @@ use crate::{
     failure::{Failure, Outcome},
     port::AuditInfo,
     saga::{
-        Address, DEFINITION, Disposition, INSTANCE, Input, Loaded, Reply, SagaAction, VERSION,
-        protocol::functions::{RUN, attribute},
+        Address, DEFINITION, Disposition, ErasedSaga, INSTANCE, Input, Loaded, Reply, SagaAction, VERSION,
+        protocol::functions::{RUN, UNDONE, VOID_RESULT, attribute},
         restore::Wait,
     },
 };
@@ -104,6 +104,18 @@ impl<'e> Incoming<'e> {
             Input::Started => false,
             Input::Reply(_) => attribute(self.envelope, RUN).is_some(),
             _ => true,
+        }
+    }
+
+    /// What the state machine gets. A function's result is left out if its undo has had to run without it.
+    pub fn input_for(&self, code: &dyn ErasedSaga) -> Input {
+        match &self.input {
+            Input::Reply(reply)
+                if attribute(self.envelope, UNDONE).is_some() && code.is_function(&reply.operation.leg.step) =>
+            {
+                Input::Reply(Reply { payload: VOID_RESULT.into(), ..reply.clone() })
+            }
+            input => input.clone(),
         }
     }
 

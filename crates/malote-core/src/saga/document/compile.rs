@@ -13,7 +13,7 @@ use super::{
     calls::Placed,
     functions::CALLED_OFF,
     json::{self, Json},
-    lost_updates::{Inputs, keep_concurrent_updates},
+    lost_updates::{Inputs, are_equal, keep_concurrent_updates},
     model::{Action, End, Model, Request, Step},
     parts::Each,
     path::{Root, Scope},
@@ -30,9 +30,10 @@ use crate::{
             exchange::Asked,
             step::{AddResultFn, ElementFn},
         },
+        protocol::functions::VOID_RESULT,
     },
 };
-use std::sync::Arc;
+use std::{collections::BTreeMap, sync::Arc};
 
 /// The longest reason that is taken from a refusal, in characters.
 const MAX_REASON: usize = 500;
@@ -93,6 +94,7 @@ fn step_definition(document: &Document, (stage, step): Placed<'_>, policy: Optio
         has_undo_result: step.undo.iter().any(|undo| !undo.done.is_empty()),
         dependent_undos: undo_order::dependent_undos(&document.model, (stage, step)),
         result_readers: undo_order::result_readers(&document.model, (stage, step)),
+        undo_reads_all: undo_order::undo_reads_all(&document.model, step),
         when: condition(&step.request),
         undos: step.undo.iter().map(undo).collect(),
         nothing_to_undo: step.nothing_to_undo || step.request.command().is_none(),
@@ -208,7 +210,7 @@ impl Evaluator {
         // that the mapping `refused` reads.
         let is_called_off = payload == CALLED_OFF.as_bytes();
         // A function's undo has run without this result, so the undos of other steps must not see it either.
-        let is_too_late = asked.is_undone && self.is_function;
+        let is_too_late = self.is_function && (asked.is_undone || payload == VOID_RESULT.as_bytes());
         let no_update = Mapping::default();
         let update = if is_called_off || is_too_late { &no_update } else { self.update(answer) };
         let part = self.part(update, state, asked)?;
@@ -226,6 +228,7 @@ impl Evaluator {
             let is_called_for = self.request.when.as_ref().is_none_or(|when| when.holds(state) != Ok(false));
             self.conflicts.check(&inputs, is_called_for, &values)?;
         }
+        self.check_missed_readers(state, asked, &values)?;
         let entry_fields =
             Vec::from_iter(values.keys().map(|target| split_target(target)).filter(|(_, is_entry)| *is_entry));
         state.update(&self.model, part_name, values)?;
@@ -238,6 +241,26 @@ impl Evaluator {
             Answered::Done => String::new(),
             Answered::Refused => self.reason(&reply),
         })
+    }
+
+    /// Fails if a result changes a field that the undo of a parallel step has used already.
+    fn check_missed_readers(
+        &self,
+        state: &State,
+        asked: Asked<'_>,
+        values: &BTreeMap<&str, Json>,
+    ) -> Result<(), String> {
+        let changes = values.iter().filter(|(target, value)| !are_equal(Some(value), state.get(target)));
+        for (field, _) in changes.map(|(target, _)| split_target(target)) {
+            let mut readers = asked.missed_readers.iter().filter_map(|name| self.model.find(name));
+            if let Some((_, reader)) = readers.find(|(_, reader)| reader.undo_uses(field)) {
+                return Err(format!(
+                    "the undo of {:?} was sent without this step's `state.{field}`; check its effect, and skip this step with its result",
+                    reader.name
+                ));
+            }
+        }
+        Ok(())
     }
 
     /// A refusal's field `reason` as one short line, or else the refusal's type.

@@ -112,7 +112,7 @@ fn is_label(value: &RawValue, earlier: Option<&RawValue>) -> bool {
 }
 
 /// An absent value equals null, and spacing does not count.
-fn are_equal(one: Option<&RawValue>, other: Option<&RawValue>) -> bool {
+pub(super) fn are_equal(one: Option<&RawValue>, other: Option<&RawValue>) -> bool {
     let [one, other] = [one, other].map(|value| value.map_or("null", RawValue::get));
     let parse = |text| serde_json::from_str::<serde_json::Value>(text).ok();
     one == other || parse(one).is_some_and(|one| Some(one) == parse(other))

@@ -25,17 +25,16 @@ pub(super) fn dependent_undos(model: &Model, placed: Placed<'_>) -> Vec<String> 
 /// The steps whose undos use this step's result, and follow its undo or run beside it.
 pub(super) fn result_readers(model: &Model, placed: Placed<'_>) -> Vec<String> {
     let (stage, step) = placed;
-    // a function that takes the whole state would wait for every other
-    let is_selective = |other: &Step| {
-        !other.is_function()
-            || model.state.keys().any(|field| !field.starts_with(CONDITION_FIELD) && !other.undo_uses(field))
-    };
-    let is_beside =
-        |(other_stage, other): Placed<'_>| other_stage == stage && other.name != step.name && is_selective(other);
+    let is_beside = |(other_stage, other): Placed<'_>| other_stage == stage && other.name != step.name;
     let reads_result = |other: &Step| targets([&step.request]).any(|(field, _)| other.undo_uses(field));
     let readers =
         model.placed_steps().filter(|other| (follows(*other, placed) || is_beside(*other)) && reads_result(other.1));
     readers.map(|(_, other)| other.name.clone()).collect()
+}
+
+/// A document does not say so, but a function that takes the whole state gets every field.
+pub(super) fn undo_reads_all(model: &Model, step: &Step) -> bool {
+    step.is_function() && model.state.keys().all(|field| field.starts_with(CONDITION_FIELD) || step.undo_uses(field))
 }
 
 /// Whether an undo of the first step runs after one of the second.
@@ -54,7 +53,7 @@ fn targets<'r>(requests: impl IntoIterator<Item = &'r Request>) -> impl Iterator
 
 impl Step {
     /// Whether a compensation reads a field: in its condition, its command, or as the list of its part.
-    fn undo_uses(&self, field: &str) -> bool {
+    pub fn undo_uses(&self, field: &str) -> bool {
         let mut sent = self.undo.iter().flat_map(|undo| undo.fields.paths());
         self.undo_tests(field) || sent.any(|path| self.source(path) == Some(field))
     }

@@ -18,9 +18,8 @@ use crate::{
         Answered, Decision, Direction, EntryKind, IgnoredReason, Input, Instance, OperationId, Reply, Saga, Status,
         StepState,
         coordinator::history::ignored_prefix,
-        definition::exchange::{DecodedReply, Exchange},
+        definition::exchange::{Asked, DecodedReply, Exchange},
         instance::reason::StepReason,
-        protocol::functions::LONGEST_ATTEMPT,
         restore::Refusal,
     },
 };
@@ -104,7 +103,8 @@ impl<'a, S> Transition<'a, S> {
         let Some(exchange) = self.exchange(at, direction) else {
             return self.log_ignored(Some((at, direction)), IgnoredReason::NotAsked, &reply.kind);
         };
-        let asked = self.instance.legs[at].asked(direction);
+        let missed_readers = if direction == Direction::Do { self.missed_readers(at) } else { Vec::new() };
+        let asked = Asked { missed_readers: &missed_readers, ..self.instance.legs[at].asked(direction) };
         match exchange.apply_reply(&mut self.instance.state, asked, &reply.kind, &reply.payload) {
             DecodedReply::Other => self.log_ignored(Some((at, direction)), IgnoredReason::NoAnswer, &reply.kind),
             DecodedReply::Unreadable(why) if exchange.fallible && self.needs_reply(at, direction) => {
@@ -237,7 +237,7 @@ impl<'a, S> Transition<'a, S> {
             self.request_mut(at, direction).add_waited(policy.deadline);
         }
         let is_cut_short = direction != self.instance.heading;
-        let waited = if is_cut_short { policy.deadline.min(LONGEST_ATTEMPT) } else { policy.deadline };
+        let waited = if is_cut_short { policy.deadline.min(self.longest_wait(at)) } else { policy.deadline };
         let reason = format!("no answer within {waited:?}");
         self.log_leg(EntryKind::Silent, at, direction, Some(reason.clone()));
         if !is_cut_short && self.schedule_retry(at, direction, Class::Unknown, &policy) {

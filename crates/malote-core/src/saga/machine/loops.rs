@@ -45,6 +45,7 @@ impl Leg {
             element: element.map(|sent| sent.payload.as_str()),
             payload: command.map(|sent| sent.payload.as_str()),
             is_undone: direction == Direction::Do && self.state == StepState::Undone,
+            missed_readers: &[],
         }
     }
 }

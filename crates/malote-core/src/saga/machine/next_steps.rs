@@ -18,6 +18,10 @@ use super::{
 use crate::saga::{
     Direction, EntryKind, Instance, Leg, LegId, Status, StepRequest, StepState, protocol::functions::LONGEST_ATTEMPT,
 };
+use std::time::Duration;
+
+/// How long parallel functions may still run before their undos are sent, if those use one another's results.
+const RESULT_WAIT: Duration = Duration::from_secs(30);
 
 impl<S> Transition<'_, S> {
     /// Advances as far as possible without another input.
@@ -128,8 +132,10 @@ impl<S> Transition<'_, S> {
         self.remove_end_leg();
         self.instance.legs.retain(|leg| !leg.is_queued());
         self.resolve_kept_signals();
+        let interdependent = self.interdependent_functions();
         for at in 0..self.instance.legs.len() {
-            if self.instance.legs[at].state == StepState::Asked && self.is_function(at) && !self.has_undo(at) {
+            let is_running = self.instance.legs[at].state == StepState::Asked && self.is_function(at);
+            if (is_running && !self.has_undo(at)) || interdependent.contains(&at) {
                 self.await_end(at);
             } else if self.instance.legs[at].state.is_pending() {
                 self.cancel_timer(at, Direction::Do);
@@ -145,14 +151,19 @@ impl<S> Transition<'_, S> {
         self.unwind();
     }
 
-    /// No compensation queues behind this function, so only its reply shows that it has ended. One that defers its reply for days
-    /// must not hold up the compensation for that long.
+    /// Waits for a function's reply although the saga compensates. One that defers its reply for days must not hold that up for so long.
     fn await_end(&mut self, at: LegIndex) {
-        if self.policy(at, Direction::Do).is_some_and(|policy| policy.deadline > LONGEST_ATTEMPT) {
+        let limit = self.longest_wait(at);
+        if self.policy(at, Direction::Do).is_some_and(|policy| policy.deadline > limit) {
             self.cancel_timer(at, Direction::Do);
             // a second deadline would have the first one's name
-            self.set_timer(at, Direction::Do, Purpose::Backoff, LONGEST_ATTEMPT);
+            self.set_timer(at, Direction::Do, Purpose::Backoff, limit);
         }
+    }
+
+    /// If no compensation queues behind a function, only its reply shows that it has ended.
+    pub fn longest_wait(&self, at: LegIndex) -> Duration {
+        if self.has_undo(at) { RESULT_WAIT } else { LONGEST_ATTEMPT }
     }
 
     /// Compensates stage by stage, in reverse. A failed compensation is reported and does not block those of earlier

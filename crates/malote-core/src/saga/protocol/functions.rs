@@ -14,6 +14,10 @@ pub const SEED: &str = "malotesagaseed";
 pub const VALIDATED: &str = "malotesagavalidated";
 /// On the success of an operation that was refused or compensated before. The SQL function `reply_late` sets it.
 pub const LATE: &str = "malotesagalate";
+/// On a deferred reply whose compensation had arrived before it. The SQL function `send_reply` sets it.
+pub const UNDONE: &str = "malotesagaundone";
+/// Takes the place of that reply's payload if its step is a function, whose undo has run without the result.
+pub(in crate::saga) const VOID_RESULT: &str = r#"{"reason":"its compensation had arrived before this reply"}"#;
 /// On the reply of a run: the names of the steps before its own, as a JSON array.
 pub const RUN: &str = "malotesagarun";
 

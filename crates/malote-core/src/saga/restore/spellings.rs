@@ -10,7 +10,7 @@ use crate::saga::{
         timers::{Purpose, StepTimer},
     },
     protocol::{
-        functions::{LATE, RUN, SEED, VALIDATED},
+        functions::{LATE, RUN, SEED, UNDONE, VALIDATED},
         lane::LaneKey,
     },
 };
@@ -117,8 +117,8 @@ fn upgrades_keep_their_spelling() {
 #[test]
 fn the_attributes_of_functions_keep_their_spelling() {
     assert_eq!(
-        [SEED, VALIDATED, LATE, RUN],
-        ["malotesagaseed", "malotesagavalidated", "malotesagalate", "malotesagarun"]
+        [SEED, VALIDATED, LATE, RUN, UNDONE],
+        ["malotesagaseed", "malotesagavalidated", "malotesagalate", "malotesagarun", "malotesagaundone"]
     );
 }
 

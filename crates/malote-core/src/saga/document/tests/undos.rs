@@ -240,17 +240,52 @@ fn the_undo_of_a_function_waits_for_the_result_of_a_parallel_command() {
 }
 
 #[test]
-fn parallel_undos_that_await_each_others_steps_run_one_after_another() {
+fn parallel_undos_that_use_each_others_results_wait_for_them_or_make_the_saga_stuck() {
     let (a, b) =
         (function("a", "'done':['n']", "'fields':['flag']"), function("b", "'done':['flag']", "'fields':['n']"));
-    let mut run = Run::start(&document(&format!("{{'parallel':[{a},{b}]}}")), "{'id':'k'}");
-    run.sent.clear();
-    act(&mut run, SagaAction::Compensate);
-    for payload in ["{'n':0}", "{'flag':false}"] {
-        assert_eq!(run.payloads(), [payload]);
+    let cancelled = || {
+        let mut run = Run::start(&document(&format!("{{'parallel':[{a},{b}]}}")), "{'id':'k'}");
+        act(&mut run, SagaAction::Compensate);
+        assert_eq!(run.sent.len(), 2, "no undo is sent");
+        run
+    };
+    let mut run = cancelled();
+    run.reply("did", "{'n':70}");
+    run.reply("did", "{'flag':true}");
+    assert_eq!(run.payloads(), ["{'flag':true}", "{'n':70}"]);
+
+    for (late, status) in [("{'n':0}", Status::Compensating), ("{'n':70}", Status::Stuck)] {
+        let mut run = cancelled();
+        for at in 0..2 {
+            run.feed(Input::Deadline(run.instance.legs[at].doing.timer.clone().unwrap()));
+        }
+        assert_eq!(run.payloads()[2..], ["{'n':0}"]);
+        run.reply("did", late);
+        run.sent.remove(0);
         run.reply("undone", "{}");
+        assert_eq!(run.instance.status, status, "{late}");
+        if status == Status::Stuck {
+            act(&mut run, SagaAction::Skip { step: "a".into(), answer: Some(json(late)) });
+        }
+        run.reply("undone", "{}");
+        assert_eq!(run.instance.status, Status::Compensated, "{late}");
     }
-    assert_eq!(run.instance.status, Status::Compensated);
+}
+
+#[test]
+fn an_undo_that_takes_the_whole_state_waits_only_if_its_own_step_has_answered() {
+    let all = "'fields':['id','n','flag','list','x?','y?','map?']";
+    let steps =
+        format!("{{'parallel':[{},{}]}}", function("a", "'done':['flag']", all), function("b", "'done':['n']", all));
+    for (has_answered, undos) in [(true, 1), (false, 2)] {
+        let mut run = Run::start(&document(&steps), "{'id':'k'}");
+        if has_answered {
+            run.reply("did", "{'flag':true}");
+        }
+        run.sent.clear();
+        act(&mut run, SagaAction::Compensate);
+        assert_eq!(run.sent.len(), undos);
+    }
 }
 
 #[test]

@@ -105,7 +105,9 @@ BEGIN
     -- a deploy may have changed the topic since the deferral
     destination := coalesce(topic, malote.declared_replies(service, deferred.route ->> 'command') ->> type, replies ->> type,
                             malote.declared_topic(type, NULL));
-    PERFORM malote.publish_bytes(type, convert_to(payload, 'UTF8'), deferred.route ->> 'key', destination, (deferred.route -> 'address')::json);
+    -- the attribute keeps a function's result out of its saga's state, because its undo has not got it
+    PERFORM malote.publish_bytes(type, convert_to(payload, 'UTF8'), deferred.route ->> 'key', destination,
+        ((deferred.route -> 'address') || CASE WHEN deferred.compensated THEN '{"malotesagaundone": "true"}' ELSE '{}' END::jsonb)::json);
     PERFORM set_config('malote_admission.current', own_admission, true);
 
     UPDATE malote.operation o
