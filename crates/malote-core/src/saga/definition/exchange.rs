@@ -26,7 +26,7 @@ pub(crate) struct Asked<'a> {
     pub payload: Option<&'a str>,
     /// Whether the step has been undone before its reply.
     pub is_undone: bool,
-    /// The parallel steps whose undos use its result, and were sent before this reply.
+    /// The other steps whose undos use its result, and were sent before this reply.
     pub missed_readers: &'a [String],
 }
 

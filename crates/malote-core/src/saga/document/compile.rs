@@ -93,7 +93,7 @@ fn step_definition(document: &Document, (stage, step): Placed<'_>, policy: Optio
         add_result,
         has_undo_result: step.undo.iter().any(|undo| !undo.done.is_empty()),
         dependent_undos: undo_order::dependent_undos(&document.model, (stage, step)),
-        result_readers: undo_order::result_readers(&document.model, (stage, step)),
+        result_readers: undo_order::result_readers(document, (stage, step)),
         undo_reads_all: undo_order::undo_reads_all(&document.model, step),
         when: condition(&step.request),
         undos: step.undo.iter().map(undo).collect(),
@@ -243,7 +243,7 @@ impl Evaluator {
         })
     }
 
-    /// Fails if a result changes a field that the undo of a parallel step has used already.
+    /// Fails if a result changes a field that the undo of another step has used already.
     fn check_missed_readers(
         &self,
         state: &State,

@@ -1,6 +1,7 @@
-//! Finds the undos that depend on another step through the state, for `machine/undo_order.rs`.
+//! Finds the undos that depend on another step through the state, for `machine/failed_undos.rs` and `machine/late_results.rs`.
 
 use super::{
+    Document,
     calls::{CONDITION_FIELD, Placed},
     model::{Model, Request, Step},
     value::split_target,
@@ -23,10 +24,13 @@ pub(super) fn dependent_undos(model: &Model, placed: Placed<'_>) -> Vec<String> 
 }
 
 /// The steps whose undos use this step's result, and follow its undo or run beside it.
-pub(super) fn result_readers(model: &Model, placed: Placed<'_>) -> Vec<String> {
-    let (stage, step) = placed;
+pub(super) fn result_readers(document: &Document, placed: Placed<'_>) -> Vec<String> {
+    let (model, (stage, step)) = (&document.model, placed);
     let is_beside = |(other_stage, other): Placed<'_>| other_stage == stage && other.name != step.name;
-    let reads_result = |other: &Step| targets([&step.request]).any(|(field, _)| other.undo_uses(field));
+    // an empty undo has its step's inputs, but uses none
+    let reads_result = |other: &Step| {
+        document.undoes(other) != Some(false) && targets([&step.request]).any(|(field, _)| other.undo_uses(field))
+    };
     let readers =
         model.placed_steps().filter(|other| (follows(*other, placed) || is_beside(*other)) && reads_result(other.1));
     readers.map(|(_, other)| other.name.clone()).collect()

@@ -77,6 +77,10 @@ impl<S> Transition<'_, S> {
             match &self.instance.legs[at] {
                 leg if !leg.is_step() => {} // `proceed` builds the end event again
                 leg if leg.failed_on_entry() => self.enter_step(at),
+                _ if direction != self.instance.heading => {
+                    self.ask_again(at, direction);
+                    self.limit_wait(at);
+                }
                 _ => {
                     if !self.queue_failed_undo(at) {
                         self.ask_again(at, direction);

@@ -103,7 +103,7 @@ impl<S> Transition<'_, S> {
                 self.undo(at);
             }
             let leg = &self.instance.legs[at];
-            if must_wait || leg.state.is_pending() || leg.has_reply_fault() {
+            if must_wait || leg.state.is_pending() || leg.has_reply_fault() || self.is_to_be_undone(at) {
                 unfinished.push(at);
             }
         }

@@ -4,13 +4,14 @@
 pub(crate) mod acts;
 pub(crate) mod advance;
 pub(crate) mod ending;
+mod failed_undos;
 pub(crate) mod faults;
 pub(crate) mod input;
+mod late_results;
 pub(crate) mod loops;
 mod next_steps;
 pub(crate) mod output;
 pub(crate) mod signals;
 pub(crate) mod timers;
-mod undo_order;
 pub(crate) mod upgrade_request;
 pub(crate) mod working_state;

@@ -11,17 +11,8 @@
 //!   all done ──▶ next stage, or completed
 //! ```
 
-use super::{
-    timers::Purpose,
-    working_state::{LegIndex, Transition},
-};
-use crate::saga::{
-    Direction, EntryKind, Instance, Leg, LegId, Status, StepRequest, StepState, protocol::functions::LONGEST_ATTEMPT,
-};
-use std::time::Duration;
-
-/// How long parallel functions may still run before their undos are sent, if those use one another's results.
-const RESULT_WAIT: Duration = Duration::from_secs(30);
+use super::working_state::{LegIndex, Transition};
+use crate::saga::{Direction, EntryKind, Instance, Leg, LegId, Status, StepRequest, StepState};
 
 impl<S> Transition<'_, S> {
     /// Advances as far as possible without another input.
@@ -132,11 +123,10 @@ impl<S> Transition<'_, S> {
         self.remove_end_leg();
         self.instance.legs.retain(|leg| !leg.is_queued());
         self.resolve_kept_signals();
-        let interdependent = self.interdependent_functions();
+        let awaited = self.legs_to_await();
         for at in 0..self.instance.legs.len() {
-            let is_running = self.instance.legs[at].state == StepState::Asked && self.is_function(at);
-            if (is_running && !self.has_undo(at)) || interdependent.contains(&at) {
-                self.await_end(at);
+            if awaited.contains(&at) {
+                self.limit_wait(at);
             } else if self.instance.legs[at].state.is_pending() {
                 self.cancel_timer(at, Direction::Do);
                 if self.is_passive(at) {
@@ -149,21 +139,6 @@ impl<S> Transition<'_, S> {
             }
         }
         self.unwind();
-    }
-
-    /// Waits for a function's reply although the saga compensates. One that defers its reply for days must not hold that up for so long.
-    fn await_end(&mut self, at: LegIndex) {
-        let limit = self.longest_wait(at);
-        if self.policy(at, Direction::Do).is_some_and(|policy| policy.deadline > limit) {
-            self.cancel_timer(at, Direction::Do);
-            // a second deadline would have the first one's name
-            self.set_timer(at, Direction::Do, Purpose::Backoff, limit);
-        }
-    }
-
-    /// If no compensation queues behind a function, only its reply shows that it has ended.
-    pub fn longest_wait(&self, at: LegIndex) -> Duration {
-        if self.has_undo(at) { RESULT_WAIT } else { LONGEST_ATTEMPT }
     }
 
     /// Compensates stage by stage, in reverse. A failed compensation is reported and does not block those of earlier

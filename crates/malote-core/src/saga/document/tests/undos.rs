@@ -7,7 +7,7 @@ use super::{
 };
 use crate::port::AuditInfo;
 use crate::saga::{
-    Input, SagaAction, Status,
+    ErasedSaga, Input, SagaAction, Status, Timer,
     document::{Deployed, Fit, Upgrade, Waiver},
 };
 use serde_json::{Value, json};
@@ -314,4 +314,94 @@ fn the_list_of_a_loop_stays_while_its_undo_has_failed() {
     ["did", "did", "no"].into_iter().for_each(|kind| run.reply(kind, "{}"));
     fail_last(&mut run);
     assert_eq!((run.instance.status, run.sent.len()), (Status::Stuck, 0));
+}
+
+/// Steps of a group with the fields that each sets and its undo reads. `*` stands for the whole state.
+fn group(members: &[(&str, &str, &str)]) -> String {
+    let steps = members.iter().map(|(name, sets, reads)| {
+        let reads = if *reads == "*" { "'id','n','flag','list','x?','y?','map?'" } else { reads };
+        function(name, &format!("'fields':['id','n'],'done':[{sets}]"), &format!("'fields':[{reads}]"))
+    });
+    format!("{{'parallel':[{}]}}", Vec::from_iter(steps).join(","))
+}
+
+fn sent_undos(run: &Run) -> Vec<String> {
+    let undos = run.sent.iter().filter(|send| send.address.undoes.is_some());
+    undos.map(|send| send.address.operation.leg.to_string()).collect()
+}
+
+fn pass_deadlines(run: &mut Run) {
+    let timers = Vec::from_iter(run.instance.legs.iter().filter_map(|leg| leg.doing.timer.clone()));
+    timers.into_iter().for_each(|timer| run.feed(Input::Deadline(timer)));
+}
+
+#[test]
+fn an_undo_waits_for_the_repair_of_a_result_that_it_uses() {
+    let mut run = Run::start(
+        &document(&group(&[("cover", "", "'n'"), ("a", "'n'", "'id'"), ("b", "'n'", "'id'")])),
+        "{'id':'k'}",
+    );
+    ["{}", "{'n':70}", "{'n':30}"].into_iter().for_each(|result| run.reply("did", result));
+    act(&mut run, SagaAction::TurnBack);
+    assert_eq!(sent_undos(&run), ["a"]);
+    run.reply("undone", "{}");
+    act(&mut run, SagaAction::Skip { step: "b".into(), answer: Some(json("{'n':100}")) });
+    assert_eq!(run.payloads(), ["{'n':100}", "{'id':'k'}"]);
+}
+
+#[test]
+fn a_mutual_wait_ends_with_one_of_its_own_undos_and_a_retry_does_not_prolong_it() {
+    let steps = group(&[("room", "'flag'", "'n'"), ("boat", "'n'", "'flag'"), ("deposit", "", "*")]);
+    let document = document(&steps.replace("'stuck_on_failure'", "'within':'1d','stuck_on_failure'"));
+    let mut run = Run::start(&document, "{'id':'k'}");
+    run.sent.swap(0, 2);
+    run.reply("did", "{}");
+    act(&mut run, SagaAction::TurnBack);
+    let retry = Input::Act(AuditInfo { actor: "a".into(), reason: "r".into() }, SagaAction::Retry { step: None });
+    let timers = run.saga.advance_stored(&mut run.instance, retry).unwrap().timers;
+    assert!(matches!(timers.last(), Some(Timer::Set { after, .. }) if after.as_secs() == 30), "{timers:?}");
+    pass_deadlines(&mut run);
+    assert_eq!(sent_undos(&run), ["boat"]);
+}
+
+#[test]
+fn the_result_of_a_command_reaches_all_undos_or_none() {
+    let reader = |name| function(name, "'fields':['id']", "'fields':['n']");
+    let document = document(&format!("{},{},{{SEND,'name':'fare','done':['n']}}", reader("open"), reader("seat")));
+    for (is_in_time, input) in [(true, "{'n':30}"), (false, "{'n':0}")] {
+        let mut run = Run::start(&document, "{'id':'k'}");
+        run.reply("did", "{}");
+        run.reply("did", "{}");
+        act(&mut run, SagaAction::TurnBack);
+        assert!(sent_undos(&run).is_empty());
+        if !is_in_time {
+            pass_deadlines(&mut run);
+        }
+        run.reply("did", "{'n':30}");
+        for _ in 0..2 {
+            assert_eq!(run.payloads(), [input]);
+            run.reply("undone", "{}");
+        }
+        assert_eq!(run.instance.status, Status::Compensated);
+    }
+}
+
+#[test]
+fn a_loop_in_a_group_is_undone_from_last_to_first_although_its_first_part_is_unanswered() {
+    for reads in ["*", "'n'"] {
+        let steps = group(&[("room", "", reads), ("boat", "'n'", "'id'")])
+            .replace("'name':'room'", "'name':'room','each':{'in':'state.list'}");
+        let mut run = Run::start(&document(&steps), "{'id':'k','list':[1,2]}");
+        let [first, _] = std::mem::take(&mut run.sent).try_into().unwrap();
+        run.feed(Input::deferred(&first.address.operation));
+        run.reply("did", "{}");
+        act(&mut run, SagaAction::TurnBack);
+        let mut order = Vec::new();
+        while !run.sent.is_empty() {
+            order.push(sent_undos(&run).remove(0));
+            run.reply("undone", "{}");
+        }
+        order.retain(|leg| leg != "boat");
+        assert_eq!(order, ["room#2", "room#1"], "{reads}");
+    }
 }
