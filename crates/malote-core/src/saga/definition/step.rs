@@ -61,8 +61,8 @@ pub(crate) struct StepDef<S> {
     pub dependent_undos: Vec<String>,
     /// The earlier and parallel steps whose compensations use its result. A loop may list itself.
     pub result_readers: Vec<String>,
-    /// Whether its compensation is a function that takes the whole state, and so may not use any result.
-    pub undo_reads_all: bool,
+    /// Whether its compensation is a function that takes the whole state, or is empty, and so may not use a result that it gets.
+    pub has_undeclared_reads: bool,
     pub when: Option<Condition<S>>,
     pub undos: Vec<Undo<S>>,
     pub nothing_to_undo: bool,
@@ -190,7 +190,7 @@ impl<S: 'static, C: Command, K> Step<S, C, K> {
             has_undo_result: false,
             dependent_undos: Vec::new(),
             result_readers: Vec::new(),
-            undo_reads_all: false,
+            has_undeclared_reads: false,
             when,
             undos,
             nothing_to_undo,

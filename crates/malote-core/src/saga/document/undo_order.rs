@@ -14,7 +14,7 @@ pub(super) fn dependent_undos(model: &Model, placed: Placed<'_>) -> Vec<String> 
         targets(&writer.undo).any(|(field, is_entry)| {
             // each part of a loop sets its own entry
             let is_shared = !is_entry || writer.name != other.name;
-            other.undo_uses(field) || (is_shared && other.undo_writes(field))
+            other.undo_reads(field) || (is_shared && other.undo_writes(field))
         })
     };
     let dependent = model
@@ -23,22 +23,22 @@ pub(super) fn dependent_undos(model: &Model, placed: Placed<'_>) -> Vec<String> 
     dependent.map(|(_, other)| other.name.clone()).collect()
 }
 
-/// The steps whose undos use this step's result, and follow its undo or run beside it.
-pub(super) fn result_readers(document: &Document, placed: Placed<'_>) -> Vec<String> {
-    let (model, (stage, step)) = (&document.model, placed);
+/// The steps whose undos read or set a field of this step's result, and follow its undo or run beside it.
+pub(super) fn result_readers(model: &Model, placed: Placed<'_>) -> Vec<String> {
+    let (stage, step) = placed;
     let is_beside = |(other_stage, other): Placed<'_>| other_stage == stage && other.name != step.name;
-    // an empty undo has its step's inputs, but uses none
-    let reads_result = |other: &Step| {
-        document.undoes(other) != Some(false) && targets([&step.request]).any(|(field, _)| other.undo_uses(field))
-    };
+    let uses_result = |other: &Step| targets([&step.request]).any(|(field, _)| other.undo_uses(field));
     let readers =
-        model.placed_steps().filter(|other| (follows(*other, placed) || is_beside(*other)) && reads_result(other.1));
+        model.placed_steps().filter(|other| (follows(*other, placed) || is_beside(*other)) && uses_result(other.1));
     readers.map(|(_, other)| other.name.clone()).collect()
 }
 
-/// A document does not say so, but a function that takes the whole state gets every field.
-pub(super) fn undo_reads_all(model: &Model, step: &Step) -> bool {
-    step.is_function() && model.state.keys().all(|field| field.starts_with(CONDITION_FIELD) || step.undo_uses(field))
+/// Whether an undo's inputs may be more than it uses. A function that takes the whole state gets every field, and an empty undo has its
+/// step's inputs, for the real one that a later version may add.
+pub(super) fn has_undeclared_reads(document: &Document, step: &Step) -> bool {
+    let takes_all =
+        || document.model.state.keys().all(|field| field.starts_with(CONDITION_FIELD) || step.undo_reads(field));
+    step.is_function() && (document.undoes(step) == Some(false) || takes_all())
 }
 
 /// Whether an undo of the first step runs after one of the second.
@@ -56,8 +56,13 @@ fn targets<'r>(requests: impl IntoIterator<Item = &'r Request>) -> impl Iterator
 }
 
 impl Step {
-    /// Whether a compensation reads a field: in its condition, its command, or as the list of its part.
+    /// Whether a compensation reads a field, or sets it.
     pub fn undo_uses(&self, field: &str) -> bool {
+        self.undo_reads(field) || self.undo_writes(field)
+    }
+
+    /// Whether a compensation reads a field: in its condition, its command, or as the list of its part.
+    fn undo_reads(&self, field: &str) -> bool {
         let mut sent = self.undo.iter().flat_map(|undo| undo.fields.paths());
         self.undo_tests(field) || sent.any(|path| self.source(path) == Some(field))
     }

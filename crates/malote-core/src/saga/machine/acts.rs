@@ -134,6 +134,7 @@ impl<S> Transition<'_, S> {
             return answer.map_or(Ok(()), |_| Err("the step takes no reply; skip it without one".into()));
         };
         let (Some(exchange), Some(answer)) = (self.exchange(at, direction), answer) else {
+            let is_missed = self.instance.legs[at].has_reply_fault() && !self.missed_readers(at).is_empty();
             return match direction {
                 Direction::Undo => match self.exchange(at, direction).filter(|_| self.is_undo_result_needed(at)) {
                     Some(undo) => {
@@ -143,9 +144,13 @@ impl<S> Transition<'_, S> {
                     None => Ok(()),
                 },
                 // the fault may be that no reply can be applied
-                Direction::Do if self.instance.legs[at].has_fault() => Ok(()),
+                Direction::Do if self.instance.legs[at].has_fault() && !is_missed => Ok(()),
                 // most functions change nothing
-                Direction::Do if step.forward.is_function && self.take_answer(at, direction, Some(b"{}")).is_ok() => {
+                Direction::Do
+                    if step.forward.is_function
+                        && !is_missed
+                        && self.take_answer(at, direction, Some(b"{}")).is_ok() =>
+                {
                     Ok(())
                 }
                 Direction::Do => {

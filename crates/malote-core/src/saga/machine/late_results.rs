@@ -31,8 +31,8 @@ impl<S> Transition<'_, S> {
         self.step(at).zip(self.step(other)).is_some_and(|((stage, _), (other_stage, _))| stage == other_stage)
     }
 
-    fn reads_all(&self, at: LegIndex) -> bool {
-        self.step(at).is_some_and(|(_, step)| step.undo_reads_all)
+    fn has_undeclared_reads(&self, at: LegIndex) -> bool {
+        self.step(at).is_some_and(|(_, step)| step.has_undeclared_reads)
     }
 
     /// Whether the undo of `reader` uses a result that `other` may yet return.
@@ -51,7 +51,9 @@ impl<S> Transition<'_, S> {
         self.have_same_stage(reader, other)
             && !self.have_same_step(reader, other)
             && self.lacks_result_of(reader, other)
-            && (self.instance.legs[other].has_reply_fault() || !self.reads_all(reader) || !is_unanswered_step())
+            && (self.instance.legs[other].has_reply_fault()
+                || !self.has_undeclared_reads(reader)
+                || !is_unanswered_step())
     }
 
     /// Whether nothing holds back this leg's undo. `stage` has the legs of its stage.
@@ -124,7 +126,7 @@ impl<S> Transition<'_, S> {
         let is_missed = |reader: &LegIndex| {
             legs[*reader].state.is_undo()
                 && !self.have_same_step(*reader, at)
-                && !(self.have_same_stage(*reader, at) && self.reads_all(*reader))
+                && !(self.have_same_stage(*reader, at) && self.has_undeclared_reads(*reader))
                 && self.lacks_result_of(*reader, at)
         };
         (0..legs.len()).filter(is_missed).map(|reader| legs[reader].id.step.clone()).collect()

@@ -412,17 +412,14 @@ fn a_cancellation_waits_for_the_repair_of_a_lost_update() {
             })
         };
         let undo = |operation: &OperationId| OperationId { direction: Direction::Undo, ..operation.clone() };
-        for (index, input) in
-            [reply(&a, "did", r#"{"n":6}"#), reply(&b, "did", r#"{"n":6}"#), reply(&undo(&a), "undone", "{}")]
-                .into_iter()
-                .enumerate()
-        {
+        // the undo of "a" uses that result too, so it is not sent before the repair
+        let inputs = [reply(&a, "did", r#"{"n":6}"#), reply(&b, "did", r#"{"n":6}"#), reply(&undo(&b), "undone", "{}")];
+        for (index, input) in inputs.into_iter().enumerate() {
             if index == cancels_after {
                 act(&mut run, SagaAction::TurnBack);
             }
             run.feed(input);
         }
-        run.feed(reply(&undo(&b), "undone", "{}"));
         assert_eq!(
             (run.instance.status, run.instance.waiting()),
             (Status::Stuck, vec![b.leg.clone()]),
@@ -430,7 +427,11 @@ fn a_cancellation_waits_for_the_repair_of_a_lost_update() {
         );
 
         act(&mut run, SagaAction::Skip { step: "b".into(), answer: Some(json("{'n':11}")) });
-        run.feed(reply(&undo(&b), "undone", "{}"));
+        let undo_of_a = run.sent.iter().find(|send| send.address.operation == undo(&a)).unwrap();
+        assert_eq!(&*undo_of_a.message.payload, br#"{"n":11}"#);
+        for step in [&a, &b] {
+            run.feed(reply(&undo(step), "undone", "{}"));
+        }
         let last = run.sent.last().unwrap();
         assert_eq!((&*last.address.operation.leg.step, &*last.message.payload), ("first", &br#"{"n":11}"#[..]));
     }

@@ -405,3 +405,21 @@ fn a_loop_in_a_group_is_undone_from_last_to_first_although_its_first_part_is_una
         assert_eq!(order, ["room#2", "room#1"], "{reads}");
     }
 }
+
+#[test]
+fn an_undo_that_only_sets_a_field_follows_the_result_in_that_field() {
+    let (waive, quote) =
+        (function("waive", "'fields':['id']", "'done':['n']"), function("quote", "'done':['n']", "'fields':['id']"));
+    let mut run = Run::start(&document(&format!("{{'parallel':[{waive},{quote}]}}")), "{'id':'k'}");
+    run.reply("did", "{}");
+    act(&mut run, SagaAction::TurnBack);
+    assert_eq!(sent_undos(&run), ["quote"]);
+    for (kind, payload) in [("did", "{'n':30}"), ("undone", "{}"), ("undone", "{'n':0}")] {
+        run.reply(kind, payload);
+    }
+    assert!(
+        run.instance.status == Status::Compensated && run.instance.state.contains(r#""n":0"#),
+        "{}",
+        run.instance.state
+    );
+}
