@@ -61,7 +61,8 @@ impl Postgres {
         };
         let selected = stored.iter().filter(|stored| service.is_none_or(|service| stored.service == service));
         let all: Vec<_> = selected.map(|it| Ok((it.service.clone(), parse(it)?))).collect::<Result<_, StoreError>>()?;
-        let inherit = |own: &Document| own.clone().with_inherited_members(all.iter().map(|(_, other)| other));
+        let others = || all.iter().map(|(_, other)| other);
+        let inherit = |own: &Document| own.clone().with_inherited_members(others()).with_later_undos(others());
         Ok(all.iter().map(|(service, document)| (service.clone(), inherit(document))).collect())
     }
 

@@ -46,6 +46,13 @@ pub(crate) type ElementFn<S> = Box<dyn Fn(&S, &str) -> Option<String> + Send + S
 /// Given a state with a step's result and the name of a part, returns the payload of a compensation that was sent without that result.
 pub(crate) type AddResultFn<S> = Box<dyn Fn(&S, &str, &Sent) -> Option<String> + Send + Sync>;
 
+/// A step whose compensation uses the result of another.
+pub(in crate::saga) struct ResultReader {
+    pub step: String,
+    /// False if it only takes the whole state, and so may not need that result.
+    pub is_certain: bool,
+}
+
 /// A step with its types erased.
 pub(crate) struct StepDef<S> {
     pub name: String,
@@ -60,9 +67,7 @@ pub(crate) struct StepDef<S> {
     /// The earlier steps whose compensations share state with its own. A loop may list itself.
     pub dependent_undos: Vec<String>,
     /// The earlier and parallel steps whose compensations use its result. A loop may list itself.
-    pub result_readers: Vec<String>,
-    /// Whether its compensation is a function that takes the whole state, or is empty, and so may not use a result that it gets.
-    pub has_undeclared_reads: bool,
+    pub result_readers: Vec<ResultReader>,
     pub when: Option<Condition<S>>,
     pub undos: Vec<Undo<S>>,
     pub nothing_to_undo: bool,
@@ -190,7 +195,6 @@ impl<S: 'static, C: Command, K> Step<S, C, K> {
             has_undo_result: false,
             dependent_undos: Vec::new(),
             result_readers: Vec::new(),
-            has_undeclared_reads: false,
             when,
             undos,
             nothing_to_undo,

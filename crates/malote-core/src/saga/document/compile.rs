@@ -93,8 +93,7 @@ fn step_definition(document: &Document, (stage, step): Placed<'_>, policy: Optio
         add_result,
         has_undo_result: step.undo.iter().any(|undo| !undo.done.is_empty()),
         dependent_undos: undo_order::dependent_undos(&document.model, (stage, step)),
-        result_readers: undo_order::result_readers(&document.model, (stage, step)),
-        has_undeclared_reads: undo_order::has_undeclared_reads(document, step),
+        result_readers: undo_order::result_readers(document, (stage, step)),
         when: condition(&step.request),
         undos: step.undo.iter().map(undo).collect(),
         nothing_to_undo: step.nothing_to_undo || step.request.command().is_none(),
@@ -254,10 +253,15 @@ impl Evaluator {
         for (field, _) in changes.map(|(target, _)| split_target(target)) {
             let mut readers = asked.missed_readers.iter().filter_map(|name| self.model.find(name));
             if let Some((_, reader)) = readers.find(|(_, reader)| reader.undo_uses(field)) {
-                return Err(format!(
-                    "the undo of {:?} was sent without this step's `state.{field}`; check its effect, and skip this step with its result",
-                    reader.name
-                ));
+                let name = &reader.name;
+                return Err(match reader.undo_writes(field) {
+                    true => format!(
+                        "the undo of {name:?} sets `state.{field}` too; skip this step with the value that is to remain"
+                    ),
+                    false => format!(
+                        "the undo of {name:?} was sent without this step's `state.{field}`; check its effect, and skip this step with its result"
+                    ),
+                });
             }
         }
         Ok(())

@@ -94,6 +94,8 @@ pub struct Document {
     state_schema: Arc<serde_json::Value>,
     members: Arc<Members>,
     real_undos: Option<Arc<BTreeSet<String>>>,
+    /// The real undos of higher versions, which may answer its empty ones.
+    later_undos: Arc<BTreeSet<String>>,
     /// Whether it was stored before release 0.6.0. Such releases did not check that a later version's functions are
     /// safe for this version's sagas.
     is_unguarded: bool,
@@ -146,6 +148,7 @@ impl Document {
             state_schema: Arc::default(),
             members: Arc::default(),
             real_undos: None,
+            later_undos: Arc::default(),
             is_unguarded: false,
             has_earlier_coordinator: false,
         })

@@ -6,6 +6,7 @@ use super::{
     model::{Model, Request, Step},
     value::split_target,
 };
+use crate::saga::definition::step::ResultReader;
 
 /// The steps whose undos follow this step's, and set a field that it uses, or use one that it sets.
 pub(super) fn dependent_undos(model: &Model, placed: Placed<'_>) -> Vec<String> {
@@ -24,21 +25,18 @@ pub(super) fn dependent_undos(model: &Model, placed: Placed<'_>) -> Vec<String> 
 }
 
 /// The steps whose undos read or set a field of this step's result, and follow its undo or run beside it.
-pub(super) fn result_readers(model: &Model, placed: Placed<'_>) -> Vec<String> {
-    let (stage, step) = placed;
+pub(super) fn result_readers(document: &Document, placed: Placed<'_>) -> Vec<ResultReader> {
+    let (model, (stage, step)) = (&document.model, placed);
     let is_beside = |(other_stage, other): Placed<'_>| other_stage == stage && other.name != step.name;
-    let uses_result = |other: &Step| targets([&step.request]).any(|(field, _)| other.undo_uses(field));
-    let readers =
-        model.placed_steps().filter(|other| (follows(*other, placed) || is_beside(*other)) && uses_result(other.1));
-    readers.map(|(_, other)| other.name.clone()).collect()
-}
-
-/// Whether an undo's inputs may be more than it uses. A function that takes the whole state gets every field, and an empty undo has its
-/// step's inputs, for the real one that a later version may add.
-pub(super) fn has_undeclared_reads(document: &Document, step: &Step) -> bool {
-    let takes_all =
-        || document.model.state.keys().all(|field| field.starts_with(CONDITION_FIELD) || step.undo_reads(field));
-    step.is_function() && (document.undoes(step) == Some(false) || takes_all())
+    let fields = Vec::from_iter(targets([&step.request]).map(|(field, _)| field));
+    let reader = |(_, other): Placed<'_>| {
+        // a document does not say so, but a function that takes the whole state gets every field
+        let takes_all = model.state.keys().all(|field| field.starts_with(CONDITION_FIELD) || other.undo_reads(field));
+        let is_certain = !other.is_function() || !takes_all || fields.iter().any(|field| other.undo_writes(field));
+        let uses_result = document.may_run_undo(other) && fields.iter().any(|field| other.undo_uses(field));
+        uses_result.then(|| ResultReader { step: other.name.clone(), is_certain })
+    };
+    model.placed_steps().filter(|other| follows(*other, placed) || is_beside(*other)).filter_map(reader).collect()
 }
 
 /// Whether an undo of the first step runs after one of the second.

@@ -38,6 +38,19 @@ impl Document {
         Some(self.real_undos()?.contains(call.kind))
     }
 
+    /// Notes the real undos of the higher versions among `stored`.
+    pub fn with_later_undos<'d>(self, stored: impl Iterator<Item = &'d Self>) -> Self {
+        let higher = stored.filter(|other| other.name() == self.name() && other.version() > self.version());
+        let later_undos = Arc::new(higher.filter_map(Self::real_undos).flatten().cloned().collect());
+        Self { later_undos, ..self }
+    }
+
+    /// Whether a step's undo may run a function, of this version or of a higher one.
+    pub(super) fn may_run_undo(&self, step: &Step) -> bool {
+        let mut types = step.undo.iter().filter_map(Request::command);
+        self.undoes(step) != Some(false) || types.any(|kind| self.later_undos.contains(kind))
+    }
+
     /// Whether a step has a real undo. `None` if that is unknown.
     pub(super) fn undoes(&self, step: &Step) -> Option<bool> {
         if step.undo.is_empty() {

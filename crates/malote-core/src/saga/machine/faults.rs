@@ -136,7 +136,6 @@ mod tests {
             has_undo_result: false,
             dependent_undos: Vec::new(),
             result_readers: Vec::new(),
-            has_undeclared_reads: false,
             when: None,
             undos: vec![Undo { exchange: exchange("otherwise"), when: None, on_request: false }],
             nothing_to_undo: false,

@@ -11,7 +11,7 @@ use super::{
     timers::Purpose,
     working_state::{LegIndex, Transition},
 };
-use crate::saga::{Direction, StepState, protocol::functions::LONGEST_ATTEMPT};
+use crate::saga::{Direction, StepState, definition::step::ResultReader, protocol::functions::LONGEST_ATTEMPT};
 use std::time::Duration;
 
 /// How long parallel functions may still run before their undos are sent, if those use one another's results.
@@ -31,16 +31,21 @@ impl<S> Transition<'_, S> {
         self.step(at).zip(self.step(other)).is_some_and(|((stage, _), (other_stage, _))| stage == other_stage)
     }
 
-    fn has_undeclared_reads(&self, at: LegIndex) -> bool {
-        self.step(at).is_some_and(|(_, step)| step.has_undeclared_reads)
+    /// How the undo of `reader` uses the result of `other`, if at all.
+    fn as_reader(&self, reader: LegIndex, other: LegIndex) -> Option<&ResultReader> {
+        let (_, step) = self.step(other)?;
+        step.result_readers.iter().find(|it| it.step == self.instance.legs[reader].id.step)
+    }
+
+    fn is_certain_reader(&self, reader: LegIndex, other: LegIndex) -> bool {
+        self.as_reader(reader, other).is_some_and(|it| it.is_certain)
     }
 
     /// Whether the undo of `reader` uses a result that `other` may yet return.
     pub fn lacks_result_of(&self, reader: LegIndex, other: LegIndex) -> bool {
-        let name = &self.instance.legs[reader].id.step;
         self.is_unanswered(other)
             && (self.is_function(reader) || self.is_function(other))
-            && self.step(other).is_some_and(|(_, step)| step.result_readers.contains(name))
+            && self.as_reader(reader, other).is_some()
     }
 
     /// Whether `reader` waits for a parallel step. If unanswered functions that take the whole state did, they would always wait for
@@ -52,7 +57,7 @@ impl<S> Transition<'_, S> {
             && !self.have_same_step(reader, other)
             && self.lacks_result_of(reader, other)
             && (self.instance.legs[other].has_reply_fault()
-                || !self.has_undeclared_reads(reader)
+                || self.is_certain_reader(reader, other)
                 || !is_unanswered_step())
     }
 
@@ -120,13 +125,13 @@ impl<S> Transition<'_, S> {
         true
     }
 
-    /// The other steps whose undos use this leg's result, and were sent without it. A parallel one that takes the whole state is exempt.
+    /// The other steps whose undos use this leg's result, and were sent without it. A parallel one that only takes the whole state is exempt.
     pub fn missed_readers(&self, at: LegIndex) -> Vec<String> {
         let legs = &self.instance.legs;
         let is_missed = |reader: &LegIndex| {
             legs[*reader].state.is_undo()
                 && !self.have_same_step(*reader, at)
-                && !(self.have_same_stage(*reader, at) && self.has_undeclared_reads(*reader))
+                && (!self.have_same_stage(*reader, at) || self.is_certain_reader(*reader, at))
                 && self.lacks_result_of(*reader, at)
         };
         (0..legs.len()).filter(is_missed).map(|reader| legs[reader].id.step.clone()).collect()

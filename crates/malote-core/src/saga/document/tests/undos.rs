@@ -423,3 +423,27 @@ fn an_undo_that_only_sets_a_field_follows_the_result_in_that_field() {
         run.instance.state
     );
 }
+
+#[test]
+fn a_whole_state_undo_that_sets_a_field_of_a_result_waits_for_it() {
+    let all = "'fields':['id','n','flag','list','x?','y?','map?'],'done':['n']";
+    let (waive, quote) =
+        (function("waive", "'fields':['id']", all), function("quote", "'done':['n']", "'fields':['id']"));
+    let mut run = Run::start(&document(&format!("{{'parallel':[{waive},{quote}]}}")), "{'id':'k'}");
+    act(&mut run, SagaAction::TurnBack);
+    assert_eq!(sent_undos(&run), ["quote"]);
+}
+
+#[test]
+fn an_empty_undo_waits_for_a_result_only_if_a_higher_version_has_a_real_one() {
+    let price = function("price", "'fields':['n']", "'fields':['n']");
+    let first = document(&format!("{price},{{SEND,'name':'fare','done':['n']}}")).with_real_undos(Some([].into()));
+    let second = Document::parse(&first.canonical().replace(r#""version":1"#, r#""version":2"#)).unwrap();
+    for (undos, sent) in [(vec![], 1), (vec!["undo".to_owned()], 0)] {
+        let second = second.clone().with_real_undos(Some(undos.into_iter().collect()));
+        let mut run = Run::start(&first.clone().with_later_undos([&second].into_iter()), "{'id':'k'}");
+        run.reply("did", "{}");
+        act(&mut run, SagaAction::TurnBack);
+        assert_eq!(sent_undos(&run).len(), sent);
+    }
+}
