@@ -66,9 +66,9 @@ enum Command {
     /// Mark a step as done (or as undone, if it is being compensated)
     ///
     /// If two parallel functions, or two calls of a loop that returned `Pending`, have changed the same field, the saga is stuck.
-    /// Skip the step, and pass the field's correct value in --reply. If the application has cancelled the stuck saga,
-    /// the cancellation takes effect only after the skip. `malote saga compensate` works without the skip, unless the
-    /// saga was already compensating.
+    /// Skip the step, and pass its whole result in --reply, with the field's correct value. If the application has cancelled the
+    /// stuck saga, the cancellation takes effect only after the skip. So does `malote saga compensate`, if another undo or the
+    /// saga's end uses that result.
     ///
     /// After a skip, a failing function is not called again, even if it is an effect.
     Skip {

@@ -181,6 +181,9 @@ fn advice(saga: &Stored) -> Option<&'static str> {
             "No deployed function fits this saga's version. Move it to another version with `malote saga upgrade`, or deploy \
              the functions of its own and retry.",
         ),
+        _ if leg.has_conflict() => Some(
+            "The function has committed, but its result conflicts with another's. Skip the step with the whole, corrected result.",
+        ),
         StepState::Unknown { .. } => Some(
             "The reply does not match the document, and a retry gets the same reply. Skip the step with a corrected reply, \
              or compensate the saga.",

@@ -68,6 +68,8 @@ pub(crate) struct StepDef<S> {
     pub dependent_undos: Vec<String>,
     /// The earlier and parallel steps whose compensations use its result. A loop may list itself.
     pub result_readers: Vec<ResultReader>,
+    /// Whether the event or the function at the end of a compensation uses its result.
+    pub is_result_read_at_end: bool,
     pub when: Option<Condition<S>>,
     pub undos: Vec<Undo<S>>,
     pub nothing_to_undo: bool,
@@ -195,6 +197,7 @@ impl<S: 'static, C: Command, K> Step<S, C, K> {
             has_undo_result: false,
             dependent_undos: Vec::new(),
             result_readers: Vec::new(),
+            is_result_read_at_end: false,
             when,
             undos,
             nothing_to_undo,

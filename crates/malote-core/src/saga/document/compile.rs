@@ -94,6 +94,7 @@ fn step_definition(document: &Document, (stage, step): Placed<'_>, policy: Optio
         has_undo_result: step.undo.iter().any(|undo| !undo.done.is_empty()),
         dependent_undos: undo_order::dependent_undos(&document.model, (stage, step)),
         result_readers: undo_order::result_readers(document, (stage, step)),
+        is_result_read_at_end: undo_order::is_result_read_at_end(&document.model, step),
         when: condition(&step.request),
         undos: step.undo.iter().map(undo).collect(),
         nothing_to_undo: step.nothing_to_undo || step.request.command().is_none(),

@@ -14,6 +14,7 @@ use super::{
     path::Scope,
     value::{Mapping, Value},
 };
+use crate::saga::machine::faults::CONFLICT;
 use serde_json::value::RawValue;
 use std::collections::BTreeMap;
 
@@ -63,7 +64,7 @@ pub(super) fn keep_concurrent_updates(inputs: &Inputs<'_>, values: &mut BTreeMap
             }
             Write::LosesUpdate => {
                 return Err(format!(
-                    "a function that ran beside this one has changed `state.{field}` too, and one update would be \
+                    "{CONFLICT}`state.{field}` too, and one update would be \
                      lost; skip this step with the right result"
                 ));
             }

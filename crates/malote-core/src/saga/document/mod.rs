@@ -94,7 +94,7 @@ pub struct Document {
     state_schema: Arc<serde_json::Value>,
     members: Arc<Members>,
     real_undos: Option<Arc<BTreeSet<String>>>,
-    /// The real undos of higher versions, which may answer its empty ones.
+    /// Its undos that a higher version may answer with a real one.
     later_undos: Arc<BTreeSet<String>>,
     /// Whether it was stored before release 0.6.0. Such releases did not check that a later version's functions are
     /// safe for this version's sagas.

@@ -14,6 +14,7 @@ use super::{
     path::Path,
     value::split_target,
 };
+use crate::saga::machine::faults::CONFLICT;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The ways in which a function could have to precede itself.
@@ -85,7 +86,7 @@ impl Conflicts {
         match self.0.iter().find(has_arisen) {
             None => Ok(()),
             Some(Conflict { read, changed, .. }) => Err(format!(
-                "a function that ran beside this one has changed `state.{read}` without seeing this one's `state.{changed}`, which no \
+                "{CONFLICT}`state.{read}` without seeing this one's `state.{changed}`, which no \
                  order of calls explains; check their effects, and skip this step with the right result"
             )),
         }

@@ -3,10 +3,10 @@
 use super::{
     Document,
     calls::{CONDITION_FIELD, Placed},
-    model::{Model, Request, Step},
+    model::{End, Model, Request, Step},
     value::split_target,
 };
-use crate::saga::definition::step::ResultReader;
+use crate::saga::{Status, definition::step::ResultReader};
 
 /// The steps whose undos follow this step's, and set a field that it uses, or use one that it sets.
 pub(super) fn dependent_undos(model: &Model, placed: Placed<'_>) -> Vec<String> {
@@ -32,11 +32,19 @@ pub(super) fn result_readers(document: &Document, placed: Placed<'_>) -> Vec<Res
     let reader = |(_, other): Placed<'_>| {
         // a document does not say so, but a function that takes the whole state gets every field
         let takes_all = model.state.keys().all(|field| field.starts_with(CONDITION_FIELD) || other.undo_reads(field));
+        // an empty undo has its step's inputs, which say nothing about those of a later version's real one
+        let takes_all = takes_all && document.undoes(other) != Some(false);
         let is_certain = !other.is_function() || !takes_all || fields.iter().any(|field| other.undo_writes(field));
         let uses_result = document.may_run_undo(other) && fields.iter().any(|field| other.undo_uses(field));
         uses_result.then(|| ResultReader { step: other.name.clone(), is_certain })
     };
     model.placed_steps().filter(|other| follows(*other, placed) || is_beside(*other)).filter_map(reader).collect()
+}
+
+pub(super) fn is_result_read_at_end(model: &Model, step: &Step) -> bool {
+    let mut events =
+        [End::Status(Status::Compensated), End::Function].into_iter().filter_map(|end| model.on_end.get(&end));
+    events.any(|event| targets([&step.request]).any(|(field, _)| event.reads(field)))
 }
 
 /// Whether an undo of the first step runs after one of the second.

@@ -38,11 +38,19 @@ impl Document {
         Some(self.real_undos()?.contains(call.kind))
     }
 
-    /// Notes the real undos of the higher versions among `stored`.
+    /// Notes the undos that a higher version among `stored` may answer with a real one.
     pub fn with_later_undos<'d>(self, stored: impl Iterator<Item = &'d Self>) -> Self {
         let higher = stored.filter(|other| other.name() == self.name() && other.version() > self.version());
-        let later_undos = Arc::new(higher.filter_map(Self::real_undos).flatten().cloned().collect());
-        Self { later_undos, ..self }
+        let own_undos = Vec::from_iter(self.model.calls().filter(|call| matches!(call.role, Role::Undo(_))));
+        let mut later_undos = BTreeSet::new();
+        for other in higher {
+            let Some(real) = other.real_undos() else { continue };
+            // a stored version does not say which step it has renamed, so any new undo may be that of a step which it lacks
+            let has_new_undo = real.iter().any(|kind| self.model.call(kind).is_none());
+            let is_answered = |kind: &&str| real.contains(*kind) || (has_new_undo && other.model.call(kind).is_none());
+            later_undos.extend(own_undos.iter().map(|call| call.kind).filter(is_answered).map(str::to_owned));
+        }
+        Self { later_undos: Arc::new(later_undos), ..self }
     }
 
     /// Whether a step's undo may run a function, of this version or of a higher one.

@@ -134,7 +134,9 @@ impl<S> Transition<'_, S> {
             return answer.map_or(Ok(()), |_| Err("the step takes no reply; skip it without one".into()));
         };
         let (Some(exchange), Some(answer)) = (self.exchange(at, direction), answer) else {
-            let is_missed = self.instance.legs[at].has_reply_fault() && !self.missed_readers(at).is_empty();
+            // its function has committed a valid result, which must not be lost
+            let leg = &self.instance.legs[at];
+            let has_result = leg.has_conflict() || (leg.has_reply_fault() && !self.missed_readers(at).is_empty());
             return match direction {
                 Direction::Undo => match self.exchange(at, direction).filter(|_| self.is_undo_result_needed(at)) {
                     Some(undo) => {
@@ -144,11 +146,11 @@ impl<S> Transition<'_, S> {
                     None => Ok(()),
                 },
                 // the fault may be that no reply can be applied
-                Direction::Do if self.instance.legs[at].has_fault() && !is_missed => Ok(()),
+                Direction::Do if self.instance.legs[at].has_fault() && !has_result => Ok(()),
                 // most functions change nothing
                 Direction::Do
                     if step.forward.is_function
-                        && !is_missed
+                        && !has_result
                         && self.take_answer(at, direction, Some(b"{}")).is_ok() =>
                 {
                     Ok(())
@@ -186,7 +188,8 @@ impl<S> Transition<'_, S> {
         }
         // unlike a customer who cancels, an operator has seen why the saga is stuck
         if is_by_operator {
-            (0..self.instance.legs.len()).for_each(|at| self.forgo_reply(at));
+            let forgone = Vec::from_iter((0..self.instance.legs.len()).filter(|at| !self.needs_repair(*at)));
+            forgone.into_iter().for_each(|at| self.forgo_reply(at));
         }
         let reason = self.by.as_ref().map(|act| format!("{} asked for it: {}", act.actor, act.reason));
         self.start_compensation(reason.unwrap_or_default());

@@ -8,6 +8,8 @@ use crate::saga::{Direction, EntryKind, Leg, StepRequest, StepState};
 
 /// Stored, and recognised by [`Leg::has_fault`], so it must not change.
 pub(in crate::saga) const REPLY_FAULT: &str = "cannot apply the reply: ";
+/// Follows it if the reply is valid, but conflicts with another function's. It must not change either.
+pub(in crate::saga) const CONFLICT: &str = "a function that ran beside this one has changed ";
 
 impl Leg {
     /// Whether its condition, parts, command or reply could not be evaluated.
@@ -21,6 +23,12 @@ impl Leg {
 
     pub(in crate::saga) fn has_reply_fault(&self) -> bool {
         matches!(&self.state, StepState::Unknown { reason } if reason.starts_with(REPLY_FAULT))
+    }
+
+    /// Whether its function has succeeded, but its result conflicts with that of a parallel one.
+    pub(crate) fn has_conflict(&self) -> bool {
+        let StepState::Unknown { reason } = &self.state else { return false };
+        reason.strip_prefix(REPLY_FAULT).is_some_and(|why| why.starts_with(CONFLICT))
     }
 
     /// Whether the whole step failed before it began, so that a retry must evaluate its condition and parts.
@@ -77,6 +85,13 @@ impl<S> Transition<'_, S> {
         {
             *reason = format!("its reply was not applied: {why}");
         }
+    }
+
+    /// Whether a function's conflicting result must be repaired before a compensation, because an undo or the saga's end uses it.
+    pub fn needs_repair(&self, at: LegIndex) -> bool {
+        let Some((_, step)) = self.step(at).filter(|_| self.instance.legs[at].has_conflict()) else { return false };
+        let is_reader = |other: LegIndex| other != at && self.lacks_result_of(other, at);
+        step.is_result_read_at_end || (0..self.instance.legs.len()).any(is_reader)
     }
 
     /// Whether a reply that cannot be applied makes the saga stuck. Only a function's does so while the saga compensates.
@@ -136,6 +151,7 @@ mod tests {
             has_undo_result: false,
             dependent_undos: Vec::new(),
             result_readers: Vec::new(),
+            is_result_read_at_end: false,
             when: None,
             undos: vec![Undo { exchange: exchange("otherwise"), when: None, on_request: false }],
             nothing_to_undo: false,

@@ -439,11 +439,34 @@ fn an_empty_undo_waits_for_a_result_only_if_a_higher_version_has_a_real_one() {
     let price = function("price", "'fields':['n']", "'fields':['n']");
     let first = document(&format!("{price},{{SEND,'name':'fare','done':['n']}}")).with_real_undos(Some([].into()));
     let second = Document::parse(&first.canonical().replace(r#""version":1"#, r#""version":2"#)).unwrap();
-    for (undos, sent) in [(vec![], 1), (vec!["undo".to_owned()], 0)] {
+    let renamed = Document::parse(&second.canonical().replace(r#""send":"undo""#, r#""send":"refund""#)).unwrap();
+    for (second, undos, sent) in
+        [(&second, vec![], 1), (&second, vec!["undo".to_owned()], 0), (&renamed, vec!["refund".to_owned()], 0)]
+    {
         let second = second.clone().with_real_undos(Some(undos.into_iter().collect()));
         let mut run = Run::start(&first.clone().with_later_undos([&second].into_iter()), "{'id':'k'}");
         run.reply("did", "{}");
         act(&mut run, SagaAction::TurnBack);
         assert_eq!(sent_undos(&run).len(), sent);
+    }
+}
+
+#[test]
+fn an_operator_cannot_drop_a_conflicting_result_that_another_undo_uses() {
+    for (reads, status) in [("'flag'", Status::Stuck), ("'id'", Status::Compensating)] {
+        let wallet = function("wallet", "'fields':['id']", &format!("'fields':[{reads}]"));
+        let steps = format!("{wallet},{}", group(&[("car", "'n'", "'id'"), ("van", "'n','flag'", "'id'")]));
+        let mut run = Run::start(&document(&steps), "{'id':'k'}");
+        ["{}", "{'n':5}", "{'n':7,'flag':true}"].into_iter().for_each(|result| run.reply("did", result));
+        act(&mut run, SagaAction::Skip { step: "van".into(), answer: None });
+        run.assert_stuck("ran beside this one");
+        act(&mut run, SagaAction::Compensate);
+        run.reply("undone", "{}");
+        assert_eq!(run.instance.status, status, "{reads}");
+        if status == Status::Stuck {
+            act(&mut run, SagaAction::Skip { step: "van".into(), answer: Some(json("{'n':12,'flag':true}")) });
+            run.reply("undone", "{}");
+            assert_eq!(run.payloads(), ["{'flag':true}"]);
+        }
     }
 }
