@@ -138,13 +138,15 @@ impl<S> Transition<'_, S> {
             let leg = &self.instance.legs[at];
             let has_result = leg.has_conflict() || (leg.has_reply_fault() && !self.missed_readers(at).is_empty());
             return match direction {
-                Direction::Undo => match self.exchange(at, direction).filter(|_| self.is_undo_result_needed(at)) {
-                    Some(undo) => {
-                        let (name, fields) = (&undo.types.done.name, undo.fields());
-                        Err(format!("another compensation needs the reply; provide it as JSON of {name}{fields}"))
+                Direction::Undo => {
+                    match self.exchange(at, direction).filter(|_| has_result || self.is_undo_result_needed(at)) {
+                        Some(undo) => {
+                            let (name, fields) = (&undo.types.done.name, undo.fields());
+                            Err(format!("the compensation's result is needed; provide it as JSON of {name}{fields}"))
+                        }
+                        None => Ok(()),
                     }
-                    None => Ok(()),
-                },
+                }
                 // the fault may be that no reply can be applied
                 Direction::Do if self.instance.legs[at].has_fault() && !has_result => Ok(()),
                 // most functions change nothing

@@ -5,6 +5,7 @@
 //! this code.
 
 use super::{
+    faults::UNREADABLE_REPLY,
     loops::deferred_operation,
     timers::Purpose,
     working_state::{LegIndex, Transition},
@@ -113,7 +114,7 @@ impl<'a, S> Transition<'a, S> {
             }
             DecodedReply::Unreadable(why) if self.awaits(at, direction) => {
                 self.log_leg(EntryKind::Unreadable, at, direction, Some(why.clone()));
-                self.on_reply_lost(at, direction, format!("the reply cannot be read: {why}"));
+                self.on_reply_lost(at, direction, format!("{UNREADABLE_REPLY}{why}"));
             }
             DecodedReply::Unreadable(_) => {
                 self.log_ignored(Some((at, direction)), IgnoredReason::Unreadable, &reply.kind)

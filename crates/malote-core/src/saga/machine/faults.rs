@@ -8,7 +8,9 @@ use crate::saga::{Direction, EntryKind, Leg, StepRequest, StepState};
 
 /// Stored, and recognised by [`Leg::has_fault`], so it must not change.
 pub(in crate::saga) const REPLY_FAULT: &str = "cannot apply the reply: ";
-/// Follows it if the reply is valid, but conflicts with another function's. It must not change either.
+/// The same for a compensation's reply.
+pub(super) const UNREADABLE_REPLY: &str = "the reply cannot be read: ";
+/// Follows either if the reply is valid, but conflicts with another function's. It must not change either.
 pub(in crate::saga) const CONFLICT: &str = "a function that ran beside this one has changed ";
 
 impl Leg {
@@ -25,10 +27,14 @@ impl Leg {
         matches!(&self.state, StepState::Unknown { reason } if reason.starts_with(REPLY_FAULT))
     }
 
-    /// Whether its function has succeeded, but its result conflicts with that of a parallel one.
+    /// Whether its function or undo has succeeded, but its result conflicts with that of a parallel one.
     pub(crate) fn has_conflict(&self) -> bool {
-        let StepState::Unknown { reason } = &self.state else { return false };
-        reason.strip_prefix(REPLY_FAULT).is_some_and(|why| why.starts_with(CONFLICT))
+        let why = match &self.state {
+            StepState::Unknown { reason } => reason.strip_prefix(REPLY_FAULT),
+            StepState::UndoFailed { reason } => reason.strip_prefix(UNREADABLE_REPLY),
+            _ => None,
+        };
+        why.is_some_and(|why| why.starts_with(CONFLICT))
     }
 
     /// Whether the whole step failed before it began, so that a retry must evaluate its condition and parts.

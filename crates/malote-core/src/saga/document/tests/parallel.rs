@@ -1,7 +1,10 @@
 //! Parallel functions that declare what they read.
 
 use super::{running::Run, *};
-use crate::saga::Status;
+use crate::{
+    port::AuditInfo,
+    saga::{Input, SagaAction, Status},
+};
 
 /// What a function reads, what it may change, and its reply.
 type Function = (&'static str, &'static str, &'static str);
@@ -80,6 +83,9 @@ fn parallel_undos_conflict_like_their_steps() {
         for kind in ["did", "did", "no", "undone", "undone"] {
             run.reply(kind, "{'flag':true}");
         }
+        // a skip must not drop the result
+        let skip = SagaAction::Skip { step: "b".into(), answer: None };
+        run.feed(Input::Act(AuditInfo { actor: "a".into(), reason: "r".into() }, skip));
         assert_eq!(run.instance.status, expected);
     }
 }

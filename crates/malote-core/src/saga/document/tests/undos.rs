@@ -439,7 +439,10 @@ fn an_empty_undo_waits_for_a_result_only_if_a_higher_version_has_a_real_one() {
     let price = function("price", "'fields':['n']", "'fields':['n']");
     let first = document(&format!("{price},{{SEND,'name':'fare','done':['n']}}")).with_real_undos(Some([].into()));
     let second = Document::parse(&first.canonical().replace(r#""version":1"#, r#""version":2"#)).unwrap();
-    let renamed = Document::parse(&second.canonical().replace(r#""send":"undo""#, r#""send":"refund""#)).unwrap();
+    let renamed = Document::parse(
+        &second.canonical().replace(r#""send":"undo""#, r#""send":"refund""#).replace(r#""undo":{"#, r#""refund":{"#),
+    )
+    .unwrap();
     for (second, undos, sent) in
         [(&second, vec![], 1), (&second, vec!["undo".to_owned()], 0), (&renamed, vec!["refund".to_owned()], 0)]
     {
