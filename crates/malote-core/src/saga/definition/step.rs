@@ -47,7 +47,7 @@ pub(crate) type ElementFn<S> = Box<dyn Fn(&S, &str) -> Option<String> + Send + S
 pub(crate) type AddResultFn<S> = Box<dyn Fn(&S, &str, &Sent) -> Option<String> + Send + Sync>;
 
 /// A step whose compensation uses the result of another.
-pub(in crate::saga) struct ResultReader {
+pub(crate) struct ResultReader {
     pub step: String,
     /// False if it only takes the whole state, and so may not need that result.
     pub is_certain: bool,
