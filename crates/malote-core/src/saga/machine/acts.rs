@@ -5,7 +5,7 @@ use crate::{
     port::AuditInfo,
     saga::{
         Answered, Direction, EntryKind, Instance, SagaAction, Status, StepState,
-        definition::exchange::{Asked, DecodedReply},
+        definition::exchange::{Asked, DecodedReply, Exchange},
         restore::Hold,
     },
 };
@@ -134,33 +134,9 @@ impl<S> Transition<'_, S> {
             return answer.map_or(Ok(()), |_| Err("the step takes no reply; skip it without one".into()));
         };
         let (Some(exchange), Some(answer)) = (self.exchange(at, direction), answer) else {
-            // its function has committed a valid result, which must not be lost
-            let leg = &self.instance.legs[at];
-            let has_result = leg.has_conflict() || (leg.has_reply_fault() && !self.missed_readers(at).is_empty());
             return match direction {
-                Direction::Undo => {
-                    match self.exchange(at, direction).filter(|_| has_result || self.is_undo_result_needed(at)) {
-                        Some(undo) => {
-                            let (name, fields) = (&undo.types.done.name, undo.fields());
-                            Err(format!("the compensation's result is needed; provide it as JSON of {name}{fields}"))
-                        }
-                        None => Ok(()),
-                    }
-                }
-                // the fault may be that no reply can be applied
-                Direction::Do if self.instance.legs[at].has_fault() && !has_result => Ok(()),
-                // most functions change nothing
-                Direction::Do
-                    if step.forward.is_function
-                        && !has_result
-                        && self.take_answer(at, direction, Some(b"{}")).is_ok() =>
-                {
-                    Ok(())
-                }
-                Direction::Do => {
-                    let (name, fields) = (&step.forward.types.done.name, step.forward.fields());
-                    Err(format!("later steps need the reply; provide it as JSON of {name}{fields}"))
-                }
+                Direction::Do => self.skip_step_without_reply(at, &step.forward),
+                Direction::Undo => self.skip_undo_without_reply(at),
             };
         };
         let asked = Asked { payload: None, ..self.instance.legs[at].asked(direction) };
@@ -169,6 +145,44 @@ impl<S> Transition<'_, S> {
             DecodedReply::Unreadable(why) => Err(format!("invalid reply: {why}{}", exchange.fields())),
             DecodedReply::Refused(_) | DecodedReply::Other => Err("the reply is not the step's success type".into()),
         }
+    }
+
+    fn skip_step_without_reply(&mut self, at: LegIndex, exchange: &Exchange<S>) -> Result<(), String> {
+        if !self.has_unapplied_result(at) {
+            // the fault may be that no reply can be applied
+            if self.instance.legs[at].has_fault() {
+                return Ok(());
+            }
+            // most functions change nothing
+            if exchange.is_function && self.take_answer(at, Direction::Do, Some(b"{}")).is_ok() {
+                return Ok(());
+            }
+        }
+        Err(format!(
+            "later steps need the reply; provide it as JSON of {}{}",
+            exchange.types.done.name,
+            exchange.fields()
+        ))
+    }
+
+    fn skip_undo_without_reply(&self, at: LegIndex) -> Result<(), String> {
+        let Some(undo) = self.exchange(at, Direction::Undo) else { return Ok(()) };
+        if !self.has_unapplied_result(at) && !self.is_undo_result_needed(at) {
+            return Ok(());
+        }
+        Err(format!(
+            "the compensation's result is needed; provide it as JSON of {}{}",
+            undo.types.done.name,
+            undo.fields()
+        ))
+    }
+
+    /// Whether a function has committed a valid result that is not in the state, as when two parallel ones have both changed a total. A
+    /// skip without a reply would lose it.
+    fn has_unapplied_result(&self, at: LegIndex) -> bool {
+        let leg = &self.instance.legs[at];
+        let is_missed_by_undo = leg.has_reply_fault() && !self.missed_readers(at).is_empty();
+        leg.has_conflict() || is_missed_by_undo
     }
 
     fn compensate(&mut self, is_by_operator: bool) {

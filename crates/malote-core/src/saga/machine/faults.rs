@@ -8,9 +8,9 @@ use crate::saga::{Direction, EntryKind, Leg, StepRequest, StepState};
 
 /// Stored, and recognised by [`Leg::has_fault`], so it must not change.
 pub(in crate::saga) const REPLY_FAULT: &str = "cannot apply the reply: ";
-/// The same for a compensation's reply.
+/// Begins the stored reason of a compensation whose reply could not be applied. [`Leg::has_conflict`] recognises it.
 pub(super) const UNREADABLE_REPLY: &str = "the reply cannot be read: ";
-/// Follows either if the reply is valid, but conflicts with another function's. It must not change either.
+/// Follows one of those two prefixes if the reply is valid, but conflicts with another function's. It is stored too.
 pub(in crate::saga) const CONFLICT: &str = "a function that ran beside this one has changed ";
 
 impl Leg {
@@ -95,7 +95,10 @@ impl<S> Transition<'_, S> {
 
     /// Whether a function's conflicting result must be repaired before a compensation, because an undo or the saga's end uses it.
     pub fn needs_repair(&self, at: LegIndex) -> bool {
-        let Some((_, step)) = self.step(at).filter(|_| self.instance.legs[at].has_conflict()) else { return false };
+        if !self.instance.legs[at].has_conflict() {
+            return false;
+        }
+        let Some((_, step)) = self.step(at) else { return false };
         let is_reader = |other: LegIndex| other != at && self.lacks_result_of(other, at);
         step.is_result_read_at_end || (0..self.instance.legs.len()).any(is_reader)
     }

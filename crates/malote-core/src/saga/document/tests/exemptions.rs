@@ -111,3 +111,26 @@ fn a_renamed_field_of_a_signal_stops_only_a_saga_that_has_kept_the_default() {
     let instance = Stored { state: r#"{"id":"1","cents":0}"#.into(), ..run(&old, &["held", "yes"]) };
     assert!(deploy(&new, &json!({}), &[]).missed_signal_field(&old, "charge", &instance).is_some());
 }
+
+#[test]
+fn neither_a_waiver_nor_own_functions_hide_a_later_change() {
+    let stored = [parse(&first()), parse(&second(add_tax))];
+    for (default, is_named) in [(7, false), (200, true)] {
+        let mut third = second(add_tax);
+        (third["version"], third["defaults"]["new"]) = (3.into(), default.into());
+        let warnings =
+            deploy(&third, &json!({}), &["new"]).changed_defaults(&stored[0], &stored, &["new".into()].into());
+        assert_eq!(warnings.concat().contains("differs from that of version 2"), is_named);
+    }
+    for (name, is_named) in [("code", false), ("coupon", true)] {
+        let (mut old, mut new) = (first(), second(|_| {}));
+        old["steps"][2]["done"] = json!({"coupon": "reply.code?"});
+        new["steps"][2]["done"] = json!({"coupon": format!("reply.{name}?")});
+        let declaration = json!({"sagas": [old, new], "saga_options": {"order": {"own_functions": [1]}}});
+        let deployed = Deployed::new(&Document::parse_all(&declaration.to_string()).unwrap(), []);
+        assert_eq!(
+            deployed.warnings(&parse(&old), &[].into()).concat().contains("`reply.code` from \"charge\""),
+            is_named
+        );
+    }
+}

@@ -4,6 +4,7 @@ mod parallel;
 mod parsing;
 mod problems;
 mod running;
+mod undo_order;
 mod undos;
 mod versions;
 

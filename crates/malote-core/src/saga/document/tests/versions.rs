@@ -62,29 +62,6 @@ pub(super) fn forbidden(deployed: &Deployed, stored: &[Document]) -> Vec<&'stati
 }
 
 #[test]
-fn neither_a_waiver_nor_own_functions_hide_a_later_change() {
-    let stored = [parse(&first()), parse(&second(add_tax))];
-    for (default, is_named) in [(7, false), (200, true)] {
-        let mut third = second(add_tax);
-        (third["version"], third["defaults"]["new"]) = (3.into(), default.into());
-        let warnings =
-            deploy(&third, &json!({}), &["new"]).changed_defaults(&stored[0], &stored, &["new".into()].into());
-        assert_eq!(warnings.concat().contains("differs from that of version 2"), is_named);
-    }
-    for (name, is_named) in [("code", false), ("coupon", true)] {
-        let (mut old, mut new) = (first(), second(|_| {}));
-        old["steps"][2]["done"] = json!({"coupon": "reply.code?"});
-        new["steps"][2]["done"] = json!({"coupon": format!("reply.{name}?")});
-        let declaration = json!({"sagas": [old, new], "saga_options": {"order": {"own_functions": [1]}}});
-        let deployed = Deployed::new(&Document::parse_all(&declaration.to_string()).unwrap(), []);
-        assert_eq!(
-            deployed.warnings(&parse(&old), &[].into()).concat().contains("`reply.code` from \"charge\""),
-            is_named
-        );
-    }
-}
-
-#[test]
 fn a_hazard_names_its_field_and_stops_the_functions_up_to_its_own() {
     let cases: [(Change, &str, &[&str]); 9] = [
         (charge_reads_new, "", &[]),
