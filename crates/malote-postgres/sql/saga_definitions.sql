@@ -34,9 +34,10 @@ SELECT outline FROM malote.saga_definition ORDER BY definition, version
 
 -- name: list_saga_documents
 -- The stored documents. The join omits those of test_saga(), which have no outline. `malote check` also runs this on the tables of 0.5.0,
--- which lack the last three columns. Through to_jsonb, a missing column reads as NULL.
+-- which lack the last four columns. Through to_jsonb, a missing column reads as NULL.
 SELECT definition, version, service, document, topics::text, to_jsonb(d) ->> 'is_guarded' IS NULL AS is_unguarded,
-       coalesce(to_jsonb(d) ->> 'state_schema', 'null') AS state_schema, coalesce(to_jsonb(d) ->> 'real_undos', 'null') AS real_undos
+       coalesce(to_jsonb(d) ->> 'state_schema', 'null') AS state_schema, coalesce(to_jsonb(d) ->> 'real_undos', 'null') AS real_undos,
+       coalesce(to_jsonb(d) ->> 'renamed_replies', '{}') AS renamed_replies
   FROM malote.saga_document d JOIN malote.saga_definition USING (definition, version) ORDER BY 1, 2
 
 -- name: list_saga_timer_types
@@ -71,6 +72,10 @@ UPDATE malote.saga_document SET state_schema = $3 WHERE definition = $1 AND vers
 -- name: save_saga_undos
 -- Sets the real undos $3 of version $2 of saga $1.
 UPDATE malote.saga_document SET real_undos = $3::jsonb WHERE definition = $1 AND version = $2
+
+-- name: save_renamed_replies
+-- Adds the reply types $3, each former one with the present one, to version $2 of saga $1.
+UPDATE malote.saga_document SET renamed_replies = coalesce(renamed_replies, '{}') || $3::jsonb WHERE definition = $1 AND version = $2
 
 -- name: save_saga_topics
 -- Adds the default topics $3, a JSON object from message type to topic, to version $2 of saga $1. Entries for other types stay, because

@@ -140,6 +140,7 @@ impl<'a> Sidecar<'a> {
                 service = service.topic_format(name, topic.record_format());
             }
             set_positions(&mut service, &declared);
+            sidecar::set_waivers(&mut service, Vec::from_iter(settings::default_waivers()));
             sidecar::set_transactional(&mut service, transactional);
             for answer in &declared.answers {
                 let max = answer.batch.map_or(1, |max| max.get().min(MAX_STEP_BATCH).into());

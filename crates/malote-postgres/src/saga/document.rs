@@ -8,7 +8,11 @@ use malote_core::{
     saga::Status,
 };
 use sqlx::{FromRow, PgConnection, postgres::PgRow};
-use std::{collections::BTreeSet, time::SystemTime};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+    time::SystemTime,
+};
 
 /// A row of `list_saga_documents`.
 struct StoredDocument {
@@ -20,6 +24,7 @@ struct StoredDocument {
     is_unguarded: bool,
     state_schema: String,
     real_undos: String,
+    renamed_replies: String,
 }
 
 impl StoredDocument {
@@ -28,7 +33,8 @@ impl StoredDocument {
         let schema = serde_json::from_str(&self.state_schema).map_err(|error| error.to_string())?;
         let document = Document::parse(&self.text)?.with_default_topics(topics).with_state_schema(schema);
         let undos = serde_json::from_str(&self.real_undos).map_err(|error| error.to_string())?;
-        Ok(document.with_real_undos(undos).stored_unguarded(self.is_unguarded))
+        let replies = serde_json::from_str(&self.renamed_replies).map_err(|error| error.to_string())?;
+        Ok(document.with_real_undos(undos).with_renamed_replies(replies).stored_unguarded(self.is_unguarded))
     }
 }
 
@@ -63,7 +69,9 @@ impl Postgres {
         let all: Vec<_> = selected.map(|it| Ok((it.service.clone(), parse(it)?))).collect::<Result<_, StoreError>>()?;
         let others = || all.iter().map(|(_, other)| other);
         let inherit = |own: &Document| own.clone().with_inherited_members(others()).with_later_undos(others());
-        Ok(all.iter().map(|(service, document)| (service.clone(), inherit(document))).collect())
+        let documents: Arc<[Document]> = others().map(inherit).collect();
+        let complete = documents.iter().map(|document| document.clone().with_other_versions(&documents));
+        Ok(all.into_iter().map(|(service, _)| service).zip(complete).collect())
     }
 
     async fn write_documents(&self, service: &str, documents: &[Document], replaces: bool) -> Result<(), StoreError> {
@@ -94,7 +102,22 @@ impl Postgres {
                 .await
                 .map_err(failed)?;
         }
+        self.save_renamed_replies(&mut tx, documents).await.map_err(failed)?;
         tx.commit().await.map_err(failed)
+    }
+
+    async fn save_renamed_replies(&self, tx: &mut PgConnection, documents: &[Document]) -> Result<(), sqlx::Error> {
+        for document in documents.iter().filter(|it| it.options().is_some_and(|options| !options.renamed.is_empty())) {
+            let stored = decode(self.inner.sql.list_saga_documents.query().fetch_all(&mut *tx).await?)?;
+            let versions = stored.iter().filter(|it| it.name == document.name()).filter_map(|it| it.parse().ok());
+            let replies = BTreeMap::from_iter(versions.flat_map(|version| document.replies_renamed_from(&version)));
+            let save = self.inner.sql.save_renamed_replies.query().bind(document.name());
+            save.bind(i64::from(document.version()))
+                .bind(serde_json::json!(replies).to_string())
+                .execute(&mut *tx)
+                .await?;
+        }
+        Ok(())
     }
 
     async fn has_process_before_0_7(&self) -> Result<bool, StoreError> {
@@ -192,17 +215,20 @@ impl Postgres {
 }
 
 fn decode(rows: Vec<PgRow>) -> Result<Vec<StoredDocument>, sqlx::Error> {
-    let rows = rows.iter().map(<(String, i64, String, String, String, bool, String, String)>::from_row);
+    let rows = rows.iter().map(<(String, i64, String, String, String, bool, String, String, String)>::from_row);
     rows.map(|row| {
-        row.map(|(name, version, service, text, topics, is_unguarded, state_schema, real_undos)| StoredDocument {
-            name,
-            version,
-            service,
-            text,
-            topics,
-            is_unguarded,
-            state_schema,
-            real_undos,
+        row.map(|(name, version, service, text, topics, is_unguarded, state_schema, real_undos, renamed_replies)| {
+            StoredDocument {
+                name,
+                version,
+                service,
+                text,
+                topics,
+                is_unguarded,
+                state_schema,
+                real_undos,
+                renamed_replies,
+            }
         })
     })
     .collect()

@@ -373,6 +373,7 @@ statements!(Statements in STORE:
     save_saga,
     save_saga_state_schema,
     save_saga_undos,
+    save_renamed_replies,
     save_saga_topics,
     save_settings,
     save_traffic,

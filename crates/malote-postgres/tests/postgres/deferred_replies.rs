@@ -7,10 +7,12 @@ use crate::{
 };
 use malote_core::{
     ReplyOutcome, Sealer,
+    internal::document::Document,
     saga::{OperationId, SagaStore},
 };
 use malote_postgres::{Grants, Postgres, Tx};
 use malote_testkit::wait::wait_until;
+use serde_json::json;
 use uuid::Uuid;
 
 const DECLARE: &str = r#"INSERT INTO malote.declaration (service, id, release, strict_mode, emits, content)
@@ -152,5 +154,30 @@ async fn a_reply_for_another_key_leaves_the_operation_pending() {
         ("c.v1", r#"{"order": 8}"#),
     ] {
         assert_eq!(db.run(&send(kind, payload)).await, "sent");
+    }
+}
+
+#[tokio::test]
+async fn the_reply_of_a_renamed_step_is_accepted_under_both_names() {
+    // the pending command is `a.v1`, of the step's former name and then of its present one
+    for steps in [[("a.v1", "b.v1"), ("x.v1", "y.v1")], [("x.v1", "y.v1"), ("a.v1", "b.v1")]] {
+        let Some((_, store)) = without_public_execute().await else { return };
+        for (version, (name, (command, done))) in (1..).zip(["collect", "pay"].into_iter().zip(steps)) {
+            let saga = json!({
+                "saga": "order", "version": version, "key": "id", "state": {"id": "string"}, "messages": {command: {"done": done}},
+                "steps": [{"name": name, "send": command, "stuck_on_failure": true, "pivot": true}],
+            });
+            let declaration = json!({"sagas": [saga], "saga_options": {"order": {"renamed": {"collect": "pay"}}}});
+            store.store_saga_documents("shop", &Document::parse_all(&declaration.to_string()).unwrap()).await.unwrap();
+        }
+        let (mut owner, mut db) = (Session::of(&store).await, Session::of(&store).await);
+        let role = create_role(&store, Grants::APPLICATION).await;
+        db.run(&format!("{DECLARE}; SELECT {}; SET ROLE {role}", token(0, false))).await;
+        db.run(&defer(1)).await;
+        db.fails(&SEND.replace("b.v1", "c.v1"), "c.v1 is not a reply to a.v1").await;
+        assert_eq!(db.run(&SEND.replace("b.v1", "y.v1")).await, "sent");
+        assert_eq!(db.run(SEND).await, "duplicate");
+        assert_eq!(owner.run(&published(1)).await, "replies k1 1.10 true");
+        assert_eq!(owner.run("SELECT type FROM malote.operation").await, "b.v1");
     }
 }

@@ -23,7 +23,7 @@ use malote_core::{
     BoxFuture, Envelope, EventType, Expectation, FlowKey, Outcome, Store, StoreError, Transport,
     inspect::RetryLimits,
     internal::{
-        document::Document,
+        document::{Document, Waiver},
         routing::{Drift, Routing},
     },
     retry::{OnDeadLetter, Policy},
@@ -91,6 +91,8 @@ pub(crate) struct ServiceContext<S: Store> {
     pub(crate) drift: Option<tokio::sync::watch::Receiver<Drift>>,
     /// Set if the service is a sidecar, which coordinates its stored saga documents.
     pub(crate) load_documents: Option<LoadDocuments<S>>,
+    /// The defaults that the settings declare right for the sagas of those documents.
+    pub(crate) waivers: Vec<Waiver>,
     /// The sidecar whose coordinator this is.
     pub(crate) parent: Option<Arc<ServiceContext<S>>>,
     /// The observer's latest poll.
@@ -154,6 +156,7 @@ impl<S: Store> ServiceContext<S> {
             is_declared: false,
             drift: None,
             load_documents: None,
+            waivers: Vec::new(),
             parent: None,
             routing: Default::default(),
         }

@@ -40,5 +40,5 @@ pub use declared::{must_lead_to, report_drift};
 #[cfg(feature = "postgres")]
 pub use mount::{
     Declaration, RunSettings, Subscriptions, TypeSettings, declare, mount, mount_publisher, set_batch, set_position,
-    set_transactional,
+    set_transactional, set_waivers,
 };

@@ -10,7 +10,10 @@ use super::postgres::PostgresApplication;
 use crate::{context::limits::HandlerLimits, handler::endpoint::Endpoint, service::Service};
 use malote_core::{
     EventType,
-    internal::{document::Deployed, routing::saga_mark},
+    internal::{
+        document::{Deployed, Waiver},
+        routing::saga_mark,
+    },
     retry::Policy,
     topology::{Contract, ServiceTopology},
 };
@@ -150,6 +153,11 @@ pub fn set_position(
 ) {
     service.context.positions.starts.extend(start.map(|start| (key.to_owned(), start)));
     service.context.positions.projections.extend(projection.map(|name| (key.to_owned(), name)));
+}
+
+/// Lets the sagas that the sidecar coordinates take the defaults which these waivers declare right.
+pub fn set_waivers(service: &mut Service<Postgres>, waivers: Vec<Waiver>) {
+    service.context.waivers = waivers;
 }
 
 /// Sends up to `max` events of the subscription with this key in one request.

@@ -127,16 +127,6 @@ impl Versions {
         let stored = self.documents.lock().await.clone();
         let age = self.age(event);
         let left_to_other_release = Verdict::Lacking(version, self.recheck_delay(event));
-        if let Some(instance) = &instance
-            && let Some(hazard) = self.deployed.missed_signal_field(&document, &event.kind, instance)
-        {
-            // a newer release has probably sent the signal too
-            let is_ahead = self.deployed.highest(saga) < Some(version);
-            if is_ahead && Releases::of(&self.releases().await?, &self.service).runs_version(saga, version) {
-                return Ok(left_to_other_release);
-            }
-            return Ok(Verdict::Unsafe(format!("{hazard}. {}", hazard.remedies(&document, false))));
-        }
         match self.fit(&document, &event.kind, &stored).await {
             Fit::Safe => {}
             // a rolling deployment is not over

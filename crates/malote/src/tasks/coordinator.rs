@@ -150,6 +150,7 @@ fn build<S: ServiceStore>(sidecar: &Arc<ServiceContext<S>>, documents: &[Documen
     // the sidecar's retry settings are meant for requests
     service.settings = Settings { retry: Policy::default(), ..sidecar.settings };
     service.parent = Some(sidecar.clone());
+    let documents = Vec::from_iter(documents.iter().map(|it| it.clone().with_waivers(&sidecar.waivers)));
     service.add_sagas(documents.iter().fold(sagas, Sagas::define_document));
     service
 }

@@ -104,6 +104,7 @@ impl Sagas {
                     version.check_coordinator(coordinator);
                     version.check_document(coordinator, document, declared);
                     versions::check(document, &deployed, &stored).into_iter().for_each(|found| version.add(found));
+                    versions::renamed_in_signals(document, declared).into_iter().for_each(|found| version.add(found));
                 }
                 None => {
                     version.check_outline(self.outlines.iter().find(|it| (&it.saga, &it.version) == (saga, number)))

@@ -5,6 +5,17 @@ use crate::settings::DEFAULT_WAIVER;
 use malote_core::internal::document::{Deployed, Document, Fit};
 use std::collections::BTreeSet;
 
+/// The warnings for the fields that the highest declared version has renamed in a signal. A waiver excuses them.
+pub(super) fn renamed_in_signals(document: &Document, declared: &[Document]) -> Vec<Finding> {
+    let today = declared.iter().filter(|it| it.name() == document.name()).max_by_key(|it| it.version());
+    let warning = |(field, message)| Finding {
+        severity: Severity::Note,
+        field,
+        ..Finding::error(DEFAULT_WAIVER, Subject::new(document.name(), "", ""), message, String::new())
+    };
+    today.into_iter().flat_map(|today| document.renamed_in_signals(today)).map(warning).collect()
+}
+
 /// The messages continue a sentence that names the version. `stored` has all versions in its database.
 pub(super) fn check(document: &Document, deployed: &Deployed, stored: &[Document]) -> Vec<Finding> {
     let (saga, version) = (document.name(), document.version());

@@ -28,6 +28,8 @@ pub(crate) struct Asked<'a> {
     pub is_undone: bool,
     /// The other steps whose undos use its result, and were sent before this reply.
     pub missed_readers: &'a [String],
+    /// The other function steps whose replies in the same direction are still to come.
+    pub running: &'a [String],
 }
 
 /// A decoded answer.

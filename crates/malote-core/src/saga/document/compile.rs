@@ -17,6 +17,7 @@ use super::{
     model::{Action, End, Model, Request, Step},
     parts::Each,
     path::{Root, Scope},
+    renamed_fields::Renaming,
     stale_reads::Conflicts,
     undo_order,
     value::{Mapping, Value, split_target},
@@ -136,6 +137,7 @@ fn exchange(document: &Document, step: &Step, request: &Request, policy: Option<
     let each = step.each.clone();
     let may_overwrite_updates = step.is_function() && model.is_concurrent(step);
     let conflicts = Conflicts::of(&model, step, request);
+    let renamings = model.replies(request).iter().map(|(kind, _)| document.renamings(step, kind)).collect();
     let evaluator = Arc::new(Evaluator {
         model,
         request: request.clone(),
@@ -143,6 +145,7 @@ fn exchange(document: &Document, step: &Step, request: &Request, policy: Option<
         is_function: step.is_function(),
         may_overwrite_updates,
         conflicts,
+        renamings,
     });
     let shared = Arc::clone(&evaluator);
     let apply_reply = move |state: &mut State, asked: Asked<'_>, answer: Answered, payload: &[u8]| {
@@ -174,6 +177,8 @@ struct Evaluator {
     /// Whether it is a function that runs beside others, whose updates it could overwrite.
     may_overwrite_updates: bool,
     conflicts: Conflicts,
+    /// Those of its success, and those of its refusal.
+    renamings: Vec<Vec<Renaming>>,
 }
 
 impl Evaluator {
@@ -196,6 +201,11 @@ impl Evaluator {
         }
     }
 
+    fn check_names(&self, answer: Answered, scope: Scope<'_>) -> Result<(), String> {
+        let renamings = self.renamings.get(usize::from(answer == Answered::Refused));
+        renamings.into_iter().flatten().try_for_each(|renaming| renaming.check(scope, self.model.version))
+    }
+
     fn command(&self, event: &EventType, state: &State, asked: Asked<'_>) -> Result<Message, String> {
         let fields = &self.request.fields;
         let part = self.part(fields, state, asked)?;
@@ -214,7 +224,11 @@ impl Evaluator {
         let no_update = Mapping::default();
         let update = if is_called_off || is_too_late { &no_update } else { self.update(answer) };
         let part = self.part(update, state, asked)?;
-        let mut values = update.evaluate(Scope { state, reply: Some(&*reply), part: part.as_deref(), part_name })?;
+        let scope = Scope { state, reply: Some(&*reply), part: part.as_deref(), part_name };
+        let mut values = update.evaluate(scope)?;
+        if !update.is_empty() {
+            self.check_names(answer, scope)?;
+        }
         // A function computes its result from the input that it was `sent`. If another one has changed those fields
         // since, storing the result could lose that change.
         if self.may_overwrite_updates
@@ -226,7 +240,7 @@ impl Evaluator {
             let inputs = Inputs::new(&self.request.fields, sent, scope);
             keep_concurrent_updates(&inputs, &mut values)?;
             let is_called_for = self.request.when.as_ref().is_none_or(|when| when.holds(state) != Ok(false));
-            self.conflicts.check(&inputs, is_called_for, &values)?;
+            self.conflicts.check(&inputs, is_called_for, &values, asked.running)?;
         }
         self.check_missed_readers(state, asked, &values)?;
         let entry_fields =
@@ -293,7 +307,7 @@ impl Evaluator {
                 }
             }
         }
-        Ok(())
+        self.check_names(answer, scope)
     }
 }
 

@@ -20,9 +20,7 @@ use super::{
     members::field_of,
     node::Node,
     path::{Path, Scope},
-    signal_fields,
 };
-use crate::saga::Stored;
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -62,6 +60,12 @@ pub struct Waiver {
     pub field: String,
     /// The versions of those sagas. If it names none, it applies to all.
     pub versions: Vec<u32>,
+}
+
+impl Waiver {
+    pub(super) fn covers(&self, document: &Document) -> bool {
+        self.saga == document.name() && (self.versions.is_empty() || self.versions.contains(&document.version()))
+    }
 }
 
 /// Whether a release may run its function for a message.
@@ -126,16 +130,6 @@ impl Deployed {
         Fit::Safe
     }
 
-    /// The hazard of a call for this one saga, which has got a signal without the field that its version reads.
-    pub fn missed_signal_field(&self, document: &Document, kind: &str, instance: &Stored) -> Option<Hazard> {
-        let today = self.versions_of(document.name()).next()?;
-        let call = document.model.call(kind)?;
-        let missed =
-            signal_fields::renamed(document, today).into_iter().filter(|it| it.stops(document, call, instance));
-        let mut hazards = missed.map(|renamed| Hazard::of_signal(renamed, call, today.version()));
-        hazards.find(|hazard| !self.is_waived(document, hazard))
-    }
-
     /// A field for which only a waiver without versions lets this call run. It may have been written for another change.
     pub fn waived_for_any_version(&self, document: &Document, kind: &str, stored: &[Document]) -> Option<String> {
         let call = document.model.call(kind)?;
@@ -156,10 +150,7 @@ impl Deployed {
     }
 
     fn waivers_of(&self, document: &Document, field: &str) -> impl Iterator<Item = &Waiver> {
-        self.waivers.iter().filter(move |waiver| {
-            let has_version = waiver.versions.is_empty() || waiver.versions.contains(&document.version());
-            waiver.saga == document.name() && waiver.field == field && has_version
-        })
+        self.waivers.iter().filter(move |waiver| waiver.covers(document) && waiver.field == field)
     }
 
     /// Whether this release's function returns exactly what a higher version's call does, and gets all that it takes.

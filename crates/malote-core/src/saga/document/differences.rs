@@ -22,7 +22,6 @@ use super::{
     deployed::versions_between,
     json::Json,
     model::{End, Request, Step},
-    signal_fields,
     undos::UNDO_FIELD,
     value::{Mapping, split_target},
 };
@@ -47,8 +46,6 @@ impl Deployed {
         } else {
             warnings.extend(Comparison { document, today, reported }.deferred_results());
         }
-        let renamed = signal_fields::renamed(document, today);
-        warnings.extend(renamed.iter().map(|field| field.warning(today.version())));
         warnings.extend(self.changed_undos(document));
         warnings.extend(self.uncompared_fields(document));
         warnings
@@ -226,7 +223,7 @@ impl<'d> Comparison<'d> {
             if let Some(path) = old_paths.difference(&new_paths).next().filter(|_| old.decides().is_none()) {
                 warnings.push(format!(
                     "they read `{path}` from {:?}, and version {} does not. If that step returns `Pending`, build its reply with \
-                     their own definition, or they become stuck or use the default",
+                     their own definition, or they may become stuck",
                     old.name,
                     self.today.version()
                 ));

@@ -1,11 +1,10 @@
 //! One reason why a function must not run for a saga of another version, with its message and its remedies.
 //!
-//! `hazards.rs` finds most of them, and explains the terms. `signal_fields.rs` finds the rest.
+//! `hazards.rs` finds them, and explains the terms.
 
 use super::{
     Document,
     calls::{Call, Role},
-    signal_fields::Renamed,
 };
 use std::fmt;
 
@@ -61,25 +60,9 @@ pub(super) enum Cause {
     ChangedDefault(u32),
     /// The field is new, and may be this removed one under another name. Its default would replace the stored value.
     Replaces(String),
-    /// The instance has got this signal without a value under the former name, which today's code has replaced.
-    RenamedInSignal { signal: String, former: String, present: String },
 }
 
 impl Hazard {
-    /// `version` has renamed the field.
-    pub(super) fn of_signal(renamed: Renamed<'_>, call: Call<'_>, version: u32) -> Self {
-        let Renamed { signal, target, former, present, .. } = renamed;
-        Self {
-            field: target.to_owned(),
-            version,
-            is_tolerated: false,
-            function: call.name(),
-            cause: Cause::RenamedInSignal { signal: signal.to_owned(), former, present },
-            stopped_type: Some(call.kind.to_owned()),
-            stopped_stages: 0,
-        }
-    }
-
     /// Whether it forbids a call of the earlier version.
     pub(super) fn forbids(&self, call: Call<'_>) -> bool {
         let is_in_stopped_stage = matches!(call.role, Role::Step((stage, _)) if stage < self.stopped_stages);
@@ -92,13 +75,6 @@ impl Hazard {
         let saga = document.name();
         let from = document.version();
         let to = self.version;
-        if matches!(self.cause, Cause::RenamedInSignal { .. }) {
-            return format!(
-                "Send both names to the sagas of version {from}, and cancel this one or skip its step. If the default is \
-                 right for it, add a waiver for `{}`",
-                self.field
-            );
-        }
         // the version has kept its own functions, but shares a type that has changed since
         if from == to {
             return format!(
@@ -165,10 +141,6 @@ impl fmt::Display for Hazard {
             Cause::ChangedDefault(other) => {
                 write!(f, "reads the new field `{field}`, which has another default in version {other}")
             }
-            Cause::RenamedInSignal { signal, former, present } => write!(
-                f,
-                "follows the signal {signal} with `{present}`, but this saga has read `{former}`, and kept the default of `{field}`"
-            ),
             Cause::Replaces(former) => write!(f, "reads `{field}` instead of `{former}`, and would get its default"),
         }
     }

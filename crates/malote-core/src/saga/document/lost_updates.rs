@@ -45,6 +45,11 @@ impl<'a> Inputs<'a> {
         !are_equal(Some(result), self.earlier(field).or_else(|| self.scope.state.get(field)))
     }
 
+    /// Whether a result differs from the value that the field has now.
+    pub fn replaces(&self, field: &str, result: &RawValue) -> bool {
+        !are_equal(Some(result), self.scope.state.get(field))
+    }
+
     /// A field's earlier value, which is known only if the function got all of it.
     pub fn earlier(&self, field: &str) -> Option<&RawValue> {
         let (name, _) = self.mapping.0.iter().find(|(_, input)| input.reads(field) && is_whole_field(input))?;

@@ -77,7 +77,7 @@ impl Members {
         let Some(text) = state.get(field) else { return false };
         let Ok(value) = serde_json::from_str(text.get()) else { return false };
         let default = self.get(path).map(|member| &member.default);
-        has_value_at(&value, &path[field.len()..], default)
+        values_at(&value, &path[field.len()..]).into_iter().any(|value| !value.is_null() && Some(value) != default)
     }
 
     /// For `lines[].price`, whether any path begins with `lines[].`.
@@ -94,24 +94,24 @@ pub(super) fn field_of(member: &str) -> &str {
     member.split(['.', '[']).next().unwrap_or_default()
 }
 
-/// Follows the rest of a path, such as `[].price`, and tells whether any value there is neither null nor the default.
-fn has_value_at(value: &Value, path: &str, default: Option<&Value>) -> bool {
+/// Follows the rest of a path, such as `[].price`, and returns the values there.
+pub(super) fn values_at<'v>(value: &'v Value, path: &str) -> Vec<&'v Value> {
     if let Some(rest) = path.strip_prefix("[]") {
         return match value {
-            Value::Array(elements) => elements.iter().any(|element| has_value_at(element, rest, default)),
-            Value::Object(entries) => entries.values().any(|entry| has_value_at(entry, rest, default)),
-            _ => false,
+            Value::Array(elements) => elements.iter().flat_map(|element| values_at(element, rest)).collect(),
+            Value::Object(entries) => entries.values().flat_map(|entry| values_at(entry, rest)).collect(),
+            _ => Vec::new(),
         };
     }
     if let Some((_variant, rest)) = path.strip_prefix('[').and_then(|path| path.split_once(']')) {
         // a value does not say which type of a union it has
-        return has_value_at(value, rest, default);
+        return values_at(value, rest);
     }
     if let Some(path) = path.strip_prefix('.') {
         let (name, rest) = path.split_at(field_of(path).len());
-        return has_value_at(&value[name], rest, default);
+        return value.get(name).map(|member| values_at(member, rest)).unwrap_or_default();
     }
-    !value.is_null() && Some(value) != default
+    vec![value]
 }
 
 impl Document {

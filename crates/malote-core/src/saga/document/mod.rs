@@ -9,7 +9,7 @@
 //!   text ─▶ node.rs ─▶ parse.rs ─▶ model.rs ─┬─▶ compile.rs ─▶ Saga<State>
 //!           positions                        ├─▶ check.rs, flow.rs: problems; warnings.rs
 //!                                            ├─▶ functions.rs, runs.rs: for the sidecar that runs them
-//!                                            ├─▶ calls.rs, members.rs, undos.rs: what corresponds in two versions
+//!                                            ├─▶ calls.rs, members.rs, undos.rs, renamed_*.rs: what corresponds in two versions
 //!                                            ├─▶ deployed.rs, hazards.rs, differences.rs: old sagas, new functions
 //!                                            ├─▶ upgrade/, forecast.rs: for operators
 //!                                            └─▶ interface.rs, samples/: for `malote saga check`
@@ -41,11 +41,12 @@ mod node;
 mod parse;
 mod parts;
 mod path;
+mod renamed_fields;
+mod renamed_steps;
 mod runs;
 mod samples;
 mod scenario;
 mod schema;
-mod signal_fields;
 mod stale_reads;
 mod state;
 #[cfg(test)]
@@ -96,6 +97,12 @@ pub struct Document {
     real_undos: Option<Arc<BTreeSet<String>>>,
     /// Its undos that a higher version may answer with a real one.
     later_undos: Arc<BTreeSet<String>>,
+    /// The present type of each reply that a renamed step has had.
+    renamed_replies: Arc<BTreeMap<String, String>>,
+    /// The documents in its database, which include its other versions.
+    stored: Arc<[Self]>,
+    /// The fields whose defaults a waiver declares right for its sagas.
+    waived: BTreeSet<String>,
     /// Whether it was stored before release 0.6.0. Such releases did not check that a later version's functions are
     /// safe for this version's sagas.
     is_unguarded: bool,
@@ -149,6 +156,9 @@ impl Document {
             members: Arc::default(),
             real_undos: None,
             later_undos: Arc::default(),
+            renamed_replies: Arc::default(),
+            stored: Arc::default(),
+            waived: BTreeSet::new(),
             is_unguarded: false,
             has_earlier_coordinator: false,
         })

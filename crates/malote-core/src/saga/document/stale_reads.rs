@@ -4,7 +4,11 @@
 //! get the state from before the group. A function that has seen a field's old value must *precede* the one that changes the field, so
 //! here each would have to precede the other. The second reply therefore fails, and the saga becomes stuck.
 //!
-//! Only functions that declare what they read take part. One that takes the whole state would conflict with every other.
+//! Or suppose that "price" reads a customer's tier and sets the total, and that a parallel signal changes the tier and sets the total
+//! too. If the signal comes first, "price" would have to precede it, and yet would have the last word. That reply fails too.
+//!
+//! A function that takes the whole state would conflict with every other, so its reads do not count. It may also return fields that it
+//! has not changed, and only its own input tells which. So it is judged at its own reply, against the functions that still run.
 
 use super::{
     calls::CONDITION_FIELD,
@@ -17,21 +21,31 @@ use super::{
 use crate::saga::machine::faults::CONFLICT;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The ways in which a function could have to precede itself.
+/// The ways in which a function's result could fit no order of calls.
 #[derive(Default)]
 pub(super) struct Conflicts(pub Vec<Conflict>);
 
-/// It arises if another function changes `read`, and this one changes `changed`.
+/// It concerns two steps, of which one reads `read` and changes `changed`, and the other changes `read`.
 pub(super) struct Conflict {
+    pub kind: Kind,
     pub read: String,
     /// Whether the step's condition reads that field.
     is_tested: bool,
     pub changed: String,
-    /// The step that changes `read`.
     pub other: String,
 }
 
-/// A step's own request, or one of its compensations.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Kind {
+    /// The other step changes `read`, and it or a successor reads `changed`.
+    Circle,
+    /// The other step changes `read`, and it or a successor sets `changed`.
+    Overwrites,
+    /// This function takes the whole state and changes both fields, so the other one would overwrite `changed`.
+    IsOverwritten,
+}
+
+/// A step's own request, or one of its compensations. A wait or a command to another service counts too, as a writer.
 #[derive(Clone, Copy)]
 struct Function<'m> {
     step: &'m Step,
@@ -42,54 +56,92 @@ impl Conflicts {
     /// A step runs beside the other steps of its stage, and a compensation beside their compensations.
     pub fn of(model: &Model, step: &Step, request: &Request) -> Self {
         let own = Function { step, request };
-        if !model.is_concurrent(step) || !own.declares_reads(model) {
+        if !model.is_concurrent(step) || !step.is_function() {
             return Self::default();
         }
         let stage = model.find(&step.name).map_or(&[][..], |(stage, _)| &model.stages[stage].0);
         // the parts of a loop overlap if they defer their replies
         let beside = stage.iter().filter(|other| other.name != step.name || step.is_loop());
-        let functions = beside.flat_map(|step| step.requests().map(move |request| Function { step, request }));
-        let others = Vec::from_iter(functions.filter(|it| it.is_undo() == own.is_undo() && it.declares_reads(model)));
+        let requests = beside.flat_map(|step| step.requests().map(move |request| Function { step, request }));
+        let others =
+            Vec::from_iter(requests.filter(|it| it.is_undo() == own.is_undo() && !it.takes_whole_state(model)));
+        let functions = Vec::from_iter(others.iter().copied().filter(|other| other.step.is_function()));
         let mut conflicts = Vec::new();
-        for &other in &others {
-            let successors = successors(other, &others);
-            let is_read = |field: &&str| successors.iter().any(|successor| successor.reads().contains(field));
-            for read in own.reads().intersection(&other.changes()) {
-                for changed in own.changes().into_iter().filter(is_read) {
-                    conflicts.push(Conflict {
-                        read: (*read).into(),
-                        is_tested: other.step.name != step.name && own.tests().contains(read),
-                        changed: changed.into(),
-                        other: other.step.name.clone(),
-                    });
-                }
+        if own.takes_whole_state(model) {
+            for other in functions {
+                // if the other function reads the field, it notices the change itself
+                let blind = &(&other.changes() - &other.inputs()) & &own.changes();
+                conflicts.extend(own.conflicts(
+                    Kind::IsOverwritten,
+                    other,
+                    &(&other.inputs() & &own.changes()),
+                    &blind,
+                ));
             }
+            return Self(conflicts);
+        }
+        for &other in &others {
+            let stale = &own.reads() & &other.changes();
+            if other.step.is_function() {
+                let read = successors(other, &functions).into_iter().flat_map(Function::reads).collect();
+                conflicts.extend(own.conflicts(Kind::Circle, other, &stale, &(&own.changes() & &read)));
+            }
+            let writers = successors(other, &others).into_iter().filter(|it| it.is(other) || !it.is(own));
+            let set = writers.flat_map(Function::changes).collect();
+            conflicts.extend(own.conflicts(Kind::Overwrites, other, &stale, &(&own.changes() & &set)));
         }
         Self(conflicts)
     }
 
     /// Fails if a conflict has arisen. `values` are the function's results, by their targets. `is_called_for` is false if its step's
-    /// condition no longer holds.
-    pub fn check(&self, inputs: &Inputs<'_>, is_called_for: bool, values: &BTreeMap<&str, Json>) -> Result<(), String> {
-        let has_arisen = |conflict: &&Conflict| {
-            let has_lost_condition = conflict.is_tested && !is_called_for;
-            let is_changed = values.iter().any(|(target, value)| match split_target(target) {
-                (written, _) if written != conflict.changed => false,
-                // it may have set a tested flag to the value that the other function has just stored
-                (written, _) if has_lost_condition && written == conflict.read && inputs.earlier(written).is_none() => {
-                    true
-                }
-                (written, is_entry) => is_entry || inputs.is_change(written, value),
-            });
-            is_changed && (has_lost_condition || inputs.is_stale(&conflict.read))
+    /// condition no longer holds. `running` names the functions beside it that have yet to reply.
+    pub fn check(
+        &self,
+        inputs: &Inputs<'_>,
+        is_called_for: bool,
+        values: &BTreeMap<&str, Json>,
+        running: &[String],
+    ) -> Result<(), String> {
+        let is_changed = |field: &str| {
+            values.iter().any(|(target, value)| {
+                let (written, is_entry) = split_target(target);
+                written == field && (is_entry || inputs.is_change(field, value))
+            })
         };
-        match self.0.iter().find(has_arisen) {
-            None => Ok(()),
-            Some(Conflict { read, changed, .. }) => Err(format!(
-                "{CONFLICT}`state.{read}` without seeing this one's `state.{changed}`, which no \
-                 order of calls explains; check their effects, and skip this step with the right result"
-            )),
-        }
+        let has_arisen = |conflict: &&Conflict| {
+            let Conflict { read, changed, other, .. } = conflict;
+            let has_lost_condition = conflict.is_tested && !is_called_for;
+            let is_stale = || has_lost_condition || inputs.is_stale(read);
+            // an entry for a part has another target, and replaces nothing
+            let result = values.get(changed.as_str());
+            match conflict.kind {
+                Kind::Circle => {
+                    // it may have set a tested flag to the value that the other function has just stored
+                    let sets_flag =
+                        has_lost_condition && changed == read && result.is_some() && inputs.earlier(read).is_none();
+                    (sets_flag || is_changed(changed)) && is_stale()
+                }
+                Kind::Overwrites => result.is_some_and(|result| inputs.replaces(changed, result)) && is_stale(),
+                Kind::IsOverwritten => {
+                    running.contains(other) && result.is_some() && is_changed(changed) && is_changed(read)
+                }
+            }
+        };
+        let Some(Conflict { kind, read, changed, other, .. }) = self.0.iter().find(has_arisen) else { return Ok(()) };
+        let why = match kind {
+            Kind::Circle => format!("`state.{read}` without seeing this one's `state.{changed}`"),
+            Kind::Overwrites => {
+                format!("`state.{read}`, which this one has read, and sets `state.{changed}` too (step {other:?})")
+            }
+            Kind::IsOverwritten => {
+                format!(
+                    "or will change `state.{changed}` too, without seeing this one's `state.{read}` (step {other:?})"
+                )
+            }
+        };
+        Err(format!(
+            "{CONFLICT}{why}, which no order of calls explains; check their effects, and skip this step with the right result"
+        ))
     }
 }
 
@@ -99,7 +151,7 @@ fn successors<'m>(first: Function<'m>, functions: &[Function<'m>]) -> Vec<Functi
     let mut next = 0;
     while let Some(read) = found.get(next).map(|function| function.reads()) {
         for &function in functions {
-            let is_known = found.iter().any(|known| std::ptr::eq(known.request, function.request));
+            let is_known = found.iter().any(|known| known.is(function));
             if !is_known && !read.is_disjoint(&function.changes()) {
                 found.push(function);
             }
@@ -114,11 +166,27 @@ impl<'m> Function<'m> {
         !std::ptr::eq(self.request, &self.step.request)
     }
 
+    fn is(self, other: Self) -> bool {
+        std::ptr::eq(self.request, other.request)
+    }
+
     /// A document does not say so, but a function that takes the whole state gets every field.
-    fn declares_reads(self, model: &Model) -> bool {
+    fn takes_whole_state(self, model: &Model) -> bool {
         let inputs = self.inputs();
         self.step.is_function()
-            && model.state.keys().any(|field| !field.starts_with(CONDITION_FIELD) && !inputs.contains(&**field))
+            && model.state.keys().all(|field| field.starts_with(CONDITION_FIELD) || inputs.contains(&**field))
+    }
+
+    /// One for each pair of these fields.
+    fn conflicts(self, kind: Kind, other: Self, read: &BTreeSet<&str>, changed: &BTreeSet<&str>) -> Vec<Conflict> {
+        let conflict = |read: &str, changed: &str| Conflict {
+            kind,
+            read: read.into(),
+            is_tested: other.step.name != self.step.name && self.tests().contains(read),
+            changed: changed.into(),
+            other: other.step.name.clone(),
+        };
+        read.iter().flat_map(|read| changed.iter().map(|changed| conflict(read, changed))).collect()
     }
 
     fn reads(self) -> BTreeSet<&'m str> {
@@ -135,6 +203,11 @@ impl<'m> Function<'m> {
     }
 
     fn changes(self) -> BTreeSet<&'m str> {
-        self.request.done.0.keys().map(|target| split_target(target).0).collect()
+        self.request
+            .updates()
+            .into_iter()
+            .flat_map(|update| update.0.keys())
+            .map(|target| split_target(target).0)
+            .collect()
     }
 }

@@ -68,7 +68,7 @@ impl Step {
     }
 
     /// Whether a compensation reads a field: in its condition, its command, or as the list of its part.
-    fn undo_reads(&self, field: &str) -> bool {
+    pub fn undo_reads(&self, field: &str) -> bool {
         let mut sent = self.undo.iter().flat_map(|undo| undo.fields.paths());
         self.undo_tests(field) || sent.any(|path| self.source(path) == Some(field))
     }

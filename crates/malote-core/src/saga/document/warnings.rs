@@ -10,7 +10,7 @@
 use super::{
     Document,
     model::{Action, Model, Step},
-    stale_reads::{Conflict, Conflicts},
+    stale_reads::{Conflict, Conflicts, Kind},
     value::split_target,
 };
 use std::collections::{BTreeMap, BTreeSet};
@@ -29,15 +29,15 @@ impl Document {
     }
 }
 
-/// Warns of fields that several functions change at once. `steps` run side by side.
+/// Warns of fields that a function and another step change at once. `steps` run side by side.
 fn shared_fields(steps: &[Step]) -> Vec<String> {
     let mut writers = BTreeMap::<&str, Vec<String>>::new();
-    for step in steps.iter().filter(|step| step.is_function()) {
+    for step in steps {
         for target in step.request.done.0.keys() {
             writers.entry(split_target(target).0).or_default().push(format!("{:?}", step.name));
         }
     }
-    writers.retain(|_, names| names.len() > 1);
+    writers.retain(|field, names| names.len() > 1 && steps.iter().any(|step| step.is_function() && step.writes(field)));
     let describe = |(field, names): (&str, Vec<String>)| {
         format!(
             "the parallel steps {} all change `state.{field}`, so one can overwrite another or make the saga stuck; \
@@ -51,7 +51,7 @@ fn shared_fields(steps: &[Step]) -> Vec<String> {
 /// Warns once for a stage of functions that read what the others change. A field that both change has its own warning.
 fn mutual_reads(model: &Model, steps: &[Step]) -> Option<String> {
     steps.iter().find_map(|step| {
-        let Conflict { read, changed, other, .. } = Conflicts::of(model, step, &step.request).0.into_iter().find(|it| it.read != it.changed && it.other != step.name)?;
+        let Conflict { read, changed, other, .. } = Conflicts::of(model, step, &step.request).0.into_iter().find(|it| it.kind == Kind::Circle && it.read != it.changed && it.other != step.name)?;
         Some(format!(
             "step {:?} reads `state.{read}`, which the parallel step {other:?} changes, and changes `state.{changed}`, which a \
              parallel step reads. The saga becomes stuck if both fields change; run the steps in order",

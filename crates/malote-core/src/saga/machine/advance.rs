@@ -16,8 +16,8 @@ use crate::{
         retry::{Next, Policy},
     },
     saga::{
-        Answered, Decision, Direction, EntryKind, IgnoredReason, Input, Instance, OperationId, Reply, Saga, Status,
-        StepState,
+        Answered, Decision, Direction, EntryKind, IgnoredReason, Input, Instance, Leg, OperationId, Reply, Saga,
+        Status, StepState,
         coordinator::history::ignored_prefix,
         definition::exchange::{Asked, DecodedReply, Exchange},
         instance::reason::StepReason,
@@ -105,7 +105,9 @@ impl<'a, S> Transition<'a, S> {
             return self.log_ignored(Some((at, direction)), IgnoredReason::NotAsked, &reply.kind);
         };
         let missed_readers = if direction == Direction::Do { self.missed_readers(at) } else { Vec::new() };
-        let asked = Asked { missed_readers: &missed_readers, ..self.instance.legs[at].asked(direction) };
+        let running = self.functions_beside(at, direction);
+        let asked =
+            Asked { missed_readers: &missed_readers, running: &running, ..self.instance.legs[at].asked(direction) };
         match exchange.apply_reply(&mut self.instance.state, asked, &reply.kind, &reply.payload) {
             DecodedReply::Other => self.log_ignored(Some((at, direction)), IgnoredReason::NoAnswer, &reply.kind),
             DecodedReply::Unreadable(why) if exchange.fallible && self.needs_reply(at, direction) => {
@@ -128,6 +130,14 @@ impl<'a, S> Transition<'a, S> {
                 self.on_refused(at, direction, reason);
             }
         }
+    }
+
+    /// The other function steps that have been sent in this direction, and may still reply.
+    fn functions_beside(&self, at: LegIndex, direction: Direction) -> Vec<String> {
+        let legs = &self.instance.legs;
+        let is_unanswered = |leg: &Leg| leg.asking(direction).is_some_and(|it| it.asks > 0 && it.answer.is_none());
+        let others = (0..legs.len()).filter(|it| legs[*it].id.step != legs[at].id.step && is_unanswered(&legs[*it]));
+        others.filter(|other| self.is_function(*other)).map(|other| legs[other].id.step.clone()).collect()
     }
 
     /// Records a definite answer and cancels its timer.

@@ -46,6 +46,7 @@ impl Leg {
             payload: command.map(|sent| sent.payload.as_str()),
             is_undone: direction == Direction::Do && self.state == StepState::Undone,
             missed_readers: &[],
+            running: &[],
         }
     }
 }

@@ -524,6 +524,8 @@ CREATE TABLE malote.saga_document (
     state_schema text,
     -- ["TYPE"]: the undos for which some release had a function. A library fills in empty ones for the others. NULL if unknown
     real_undos jsonb,
+    -- {"FORMER TYPE": "PRESENT TYPE"}: the replies of the steps that this version has renamed
+    renamed_replies jsonb,
     PRIMARY KEY (definition, version)
 ) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
 

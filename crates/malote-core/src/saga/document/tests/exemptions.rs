@@ -1,10 +1,7 @@
 //! The changes between two versions that stop only some sagas, or none.
 
-use super::versions::{Change, add_tax, deploy, first, forbidden, parse, run, second};
-use crate::saga::{
-    Stored,
-    document::{Deployed, Document, Waiver},
-};
+use super::versions::{Change, add_tax, deploy, first, forbidden, parse, second};
+use crate::saga::document::{Deployed, Document, Waiver};
 use serde_json::json;
 
 #[test]
@@ -70,46 +67,6 @@ fn a_waiver_excuses_the_versions_that_it_names_or_else_all() {
         assert_eq!(forbidden(&deployed, &stored).is_empty(), is_excused);
         assert_eq!(deployed.waived_for_any_version(&stored[0], "charge", &stored).is_some(), is_unnamed);
     }
-}
-
-#[test]
-fn a_renamed_field_of_a_signal_stops_only_a_saga_that_has_kept_the_default() {
-    let version = |number: u32, name: &str| {
-        let mut document = first();
-        document["version"] = number.into();
-        document["defaults"] = json!({"cents": 0});
-        document["steps"][1]["done"] = json!({"cents": format!("reply.{name}?")});
-        document
-    };
-    let old = parse(&version(1, "cents"));
-    // the present name, the saga's inputs, its value, the waived fields, and whether it is stopped
-    let cases = [
-        ("amount", &["held", "yes"][..], "0", &[][..], true),
-        ("amount", &["held", "yes"], "0.0", &[], true),
-        ("amount", &["held", "yes"], "700", &[], false),
-        ("amount", &["held", "yes"], "0", &["cents"], false),
-        ("amount", &["held"], "0", &[], false),
-        ("cents", &["held", "yes"], "0", &[], false),
-    ];
-    for (name, inputs, cents, waived, is_stopped) in cases {
-        let instance = Stored { state: format!(r#"{{"id":"1","cents":{cents}}}"#), ..run(&old, inputs) };
-        let deployed = deploy(&version(2, name), &json!({}), waived);
-        assert_eq!(deployed.missed_signal_field(&old, "charge", &instance).is_some(), is_stopped, "{name} {cents}");
-        assert!(deployed.missed_signal_field(&old, "undo", &instance).is_none());
-    }
-
-    // only the condition of a step before the call reads it
-    let [old, new] = [version(1, "cents"), version(2, "amount")].map(|mut document| {
-        document["steps"][2]["fields"] = json!(["id"]);
-        document["steps"]
-            .as_array_mut()
-            .unwrap()
-            .insert(2, json!({"sleep": "1h", "when": {"path": "state.cents", "gt": 0}}));
-        document
-    });
-    let old = parse(&old);
-    let instance = Stored { state: r#"{"id":"1","cents":0}"#.into(), ..run(&old, &["held", "yes"]) };
-    assert!(deploy(&new, &json!({}), &[]).missed_signal_field(&old, "charge", &instance).is_some());
 }
 
 #[test]

@@ -3,6 +3,7 @@ mod loops;
 mod parallel;
 mod parsing;
 mod problems;
+mod renamed_fields;
 mod running;
 mod undo_order;
 mod undos;

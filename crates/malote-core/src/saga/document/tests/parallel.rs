@@ -89,3 +89,40 @@ fn parallel_undos_conflict_like_their_steps() {
         assert_eq!(run.instance.status, expected);
     }
 }
+
+#[test]
+fn a_result_from_a_stale_input_does_not_overwrite_a_later_value() {
+    const WHOLE: &str = "'id','n','flag','list','x?','y?','map?'";
+    let price = ("'flag'", "'n'", "{'n':100}");
+    // the status if the other function replies first, and if it replies last
+    let cases: [(&str, Function, [Status; 2]); 6] = [
+        ("sets both", ("", "'flag','n'", "{'flag':true,'n':80}"), [Status::Stuck, Status::Completed]),
+        ("sets the earlier value", ("", "'flag','n'", "{'flag':true,'n':0}"), [Status::Stuck, Status::Completed]),
+        ("agrees", ("", "'flag','n'", "{'flag':true,'n':100}"), [Status::Completed; 2]),
+        ("leaves the input", ("", "'flag','n'", "{'flag':false,'n':80}"), [Status::Completed; 2]),
+        ("whole state, changes both", (WHOLE, "'flag','n'", "{'flag':true,'n':80}"), [Status::Stuck; 2]),
+        ("whole state, changes the input", (WHOLE, "'flag','n'", "{'flag':true,'n':0}"), [Status::Completed; 2]),
+    ];
+    for (name, other, expected) in cases {
+        assert_eq!([status(&[other, price]), status(&[price, other])], expected, "{name}");
+    }
+    let chain = [("", "'n','x'", "{'n':80,'x':'a'}"), ("'x?'", "'flag'", "{'flag':true}"), price];
+    assert_eq!(status(&chain), Status::Stuck);
+}
+
+#[test]
+fn a_signal_or_a_command_beside_a_function_counts_as_a_writer() {
+    for other in ["'wait':'yes','within':'1d'", "SEND"] {
+        let price = "{SEND,'name':'price','stuck_on_failure':true,'fields':['flag'],'done':['n']}";
+        let document = document(&format!("{{'parallel':[{{{other},'name':'other','done':['flag','n']}},{price}]}}"));
+        assert!(document.warnings().concat().contains("all change `state.n`"), "{other}");
+        let mut run = Run::start(&document, "{'id':'k'}");
+        let payload = "{'flag':true,'n':80}";
+        match other {
+            "SEND" => run.reply("did", payload),
+            _ => run.feed(Input::signal(uuid::Uuid::nil(), "yes", json(payload).into(), None)),
+        }
+        run.reply("did", "{'n':100}");
+        run.assert_stuck("`state.flag`");
+    }
+}

@@ -325,13 +325,11 @@ fn a_kept_signal_must_have_the_members_of_the_target() {
     for (members, is_refused) in cases {
         let refusal = Upgrade::new(&old, &with_lines(2, members, wait_sets_lines)).apply(&run(&old, &["yes"])).err();
         assert_eq!(refusal.is_some_and(|why| why.contains("keeps the signal")), is_refused, "{members:?}");
-        let warnings = Deployed::new(&[with_lines(2, members, wait_sets_lines)], []).warnings(&old, &[].into());
-        assert_eq!(warnings.concat().contains("price` from the signal yes"), !members.contains(&"price"));
     }
 }
 
 #[test]
-fn a_renamed_field_of_a_signal_refuses_an_upgrade_and_is_reported() {
+fn a_renamed_field_of_a_signal_refuses_an_upgrade() {
     let version = |number: u32, name: &str| {
         let mut document = first();
         (document["version"], document["steps"][1]["done"]) =
@@ -342,8 +340,6 @@ fn a_renamed_field_of_a_signal_refuses_an_upgrade_and_is_reported() {
     for (name, is_renamed) in [("code", false), ("voucher", true)] {
         let refusal = Upgrade::new(&old, &parse(&version(2, name))).apply(&run(&old, &["yes"])).err();
         assert_eq!(refusal.is_some_and(|why| why.contains("keeps the signal")), is_renamed);
-        let warnings = deploy(&version(2, name), &json!({}), &[]).warnings(&old, &[].into()).concat();
-        assert_eq!(warnings.contains("`reply.code` from the signal yes"), is_renamed, "{warnings}");
     }
 }
 

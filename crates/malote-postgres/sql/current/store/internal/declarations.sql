@@ -82,3 +82,12 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
            json_array_elements(route -> 'emits') AS reply
      WHERE d.service = $1 AND route -> 'consumes' ->> 'type' = $2
 $$;
+
+-- The type among `replies`, the keys of an object, that `type` stands for. That is `type` itself, unless one of the two belongs to a
+-- renamed step: any release may send the deferred reply for a saga of any version. SECURITY DEFINER for the same reason.
+CREATE OR REPLACE FUNCTION malote.matching_reply(service text, replies jsonb, type text) RETURNS text
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+    SELECT coalesce(min(name), $3)
+      FROM malote.saga_document d, jsonb_each_text(d.renamed_replies) AS renamed, unnest(ARRAY[renamed.key, renamed.value]) AS name
+     WHERE NOT $2 ? $3 AND d.service = $1 AND $3 IN (renamed.key, renamed.value) AND $2 ? name
+$$;

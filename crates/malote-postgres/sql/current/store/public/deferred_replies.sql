@@ -75,14 +75,18 @@ BEGIN
     IF num_nulls(service, reference, type, payload) > 0 THEN
         RAISE null_value_not_allowed USING MESSAGE = 'send_reply() needs a service, a reference, a type and a payload';
     END IF;
-    -- as find_deferred.sql
+    -- as find_deferred.sql, which knows no renamed steps
     SELECT o.id, o.route, o.type, o.compensated INTO deferred FROM malote.operation o WHERE o.consumer = $1 AND o.reference = $2
-     ORDER BY (nullif(o.route -> 'replies', 'null') ? $3) IS FALSE, o.type IS NOT NULL LIMIT 1 FOR UPDATE;
+     ORDER BY (nullif(o.route -> 'replies', 'null') ? malote.matching_reply($1, o.route -> 'replies', $3)) IS FALSE, o.type IS NOT NULL
+     LIMIT 1 FOR UPDATE;
     IF NOT FOUND THEN
         RAISE no_data_found USING MESSAGE = format('send_reply(): service "%s" has no operation with this reference', service),
             HINT = 'The transaction that calls reply_later() may not have committed yet. Try again later.';
     END IF;
     replies := coalesce(nullif(deferred.route -> 'replies', 'null'), malote.declared_replies(service, deferred.route ->> 'command'));
+    IF NOT replies ? type THEN
+        type := malote.matching_reply(service, replies, type);
+    END IF;
     IF NOT replies ? type THEN
         RAISE invalid_parameter_value USING MESSAGE = format('send_reply(): %s is not a reply to %s', type, deferred.route ->> 'command'),
             HINT = format('Send %s.', (SELECT string_agg(name, ' or ' ORDER BY name) FROM jsonb_object_keys(replies) AS name));
