@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"encoding/json"
+	"strings"
 	"testing"
 	"time"
 
@@ -102,6 +103,25 @@ func TestFunctionsAndTheirUndosGetTheElement(t *testing.T) {
 		must(s.TestDeliver(t.Context(), derivedEvent(kind, `{"order":"o1","lines":[],"malote_element":{"sku":"tea"}}`)))
 		expect(t, got, []any{"o1", line{"tea"}})
 	}
+}
+
+func TestAChangedElementGetsOneWarning(t *testing.T) {
+	type pointers struct {
+		Order string  `json:"order"`
+		Lines []*line `json:"lines"`
+	}
+	s, log := loggedService(openPool(t))
+	edit := malote.EachFunc(func(_ context.Context, _ *sql.Tx, _ keyed, l *line) (none, error) {
+		l.SKU = "jam"
+		return none{}, nil
+	})
+	malote.AddSaga(s, sagaOf[pointers](malote.Send{Name: "edit", Command: edit, Each: "state.lines"}))
+	var warnings []int
+	for _, sku := range []string{"jam", "tea", "tea"} {
+		must(s.TestDeliver(t.Context(), derivedEvent("fields.edit", `{"order":"o1","malote_element":{"sku":"`+sku+`"}}`)))
+		warnings = append(warnings, strings.Count(log.String(), "changed its element"))
+	}
+	expect(t, warnings, []int{0, 1, 1})
 }
 
 func TestARepeatedElementIsAPartOfItsOwn(t *testing.T) {

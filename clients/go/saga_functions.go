@@ -62,6 +62,8 @@ type function struct {
 	renamed  string // the step's current name, if this is a former one
 	defaults object
 	mayKeep  []keptField
+
+	elementWarning *sync.Once
 }
 
 // A keptField is a field of a function's result whose nil may be meant to clear the state's target, but leaves it.
@@ -100,7 +102,7 @@ func newFunction[With, In, Extra, Out any](tx reflect.Type, original any, run fu
 		}
 		return output
 	}
-	f := function{tx: tx, input: *new(In), extra: *new(Extra), output: changes(*new(Out)), code: code}
+	f := function{tx: tx, input: *new(In), extra: *new(Extra), output: changes(*new(Out)), code: code, elementWarning: new(sync.Once)}
 	f.run = func(ctx context.Context, with, input, extra any) (any, error) {
 		output, err := run(ctx, with.(With), input.(In), extra.(Extra))
 		return changes(output), err
@@ -173,7 +175,8 @@ func (b *sagaBuilder) bind(f function, step, suffix string) function {
 	kind := f.command.Type
 	for _, value := range []any{f.input, f.output} {
 		t := reflect.TypeOf(value)
-		require(t != nil && t.Kind() == reflect.Struct, "the function of %s must take and return struct values, not %T", kind, value)
+		require(t != nil, "the function of %s must take and return struct values; to return Pending, send a command and handle it with Command", kind)
+		require(t.Kind() == reflect.Struct, "the function of %s must take and return struct values, not %T", kind, value)
 		for _, field := range reflect.VisibleFields(t) {
 			isLost := len(field.Index) == 1 && !field.IsExported() && !field.Anonymous && field.Tag.Get("json") != "-"
 			require(!isLost || t == b.stateType, "the function of %s would lose the field %s of %v; export it", kind, field.Name, t)

@@ -124,13 +124,20 @@ func (f function) withDefaults(data []byte) []byte {
 
 // call runs the function, and fails if one of its changes would not reach the state.
 func (f function) call(ctx context.Context, log *slog.Logger, txOrKey, input, extra any) (any, error) {
-	before := membersOf(input)
+	before, element := membersOf(input), membersOf(extra)[elementField]
 	output, err := f.run(ctx, txOrKey, input, extra)
 	if err != nil {
 		return nil, err
 	}
 	// The function's copy of the input shares its maps, slices and pointers.
 	kind, after, returned := f.command.Type, membersOf(input), membersOf(output)
+	// No failure, because the function may have needed the change only for itself.
+	if !bytes.Equal(element, membersOf(extra)[elementField]) {
+		f.elementWarning.Do(func() {
+			log.WarnContext(ctx, "malote: a function changed its element, which is only a copy, so the state's list stays as it "+
+				"was; change a copy, and store a result with Done", "type", kind)
+		})
+	}
 	for name, field := range fieldsOf(input) {
 		isCleared := reflect.TypeOf(input) == reflect.TypeOf(output) && isSet(before[name]) && !isSet(returned[name])
 		switch {

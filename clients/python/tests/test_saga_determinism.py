@@ -64,6 +64,22 @@ def test_a_set_of_numbers_keeps_the_order_of_stored_documents() -> None:
     assert (defaults["numbers"], defaults["nested_numbers"]) == (unchanged, [[8, 1]])
 
 
+def test_a_state_and_a_signal_are_written_in_a_stable_order(service: Service[Tx], db: Tx) -> None:
+    class Tagged(Keyed, type="tagged.v1"):
+        tags: set[str]
+
+    words = {f"word {letter}" for letter in "abcdefghijklmnopqrst"}
+    saga = build().wait_for(Tagged, within="1d")
+    sagas, expected = service.saga(saga), json.dumps(sorted(words))[1:-1].replace('", "', '","')
+    with db.transaction(force_rollback=True):
+        db.execute("SELECT malote.test_saga('shop', %s)", [json.dumps(saga.document())])
+        sagas.start(db, State(order="o1", options=Options(words=words)))
+        assert expected in str(getattr(sagas.read(db, "o1"), "state_json", None))
+        sagas.signal(db, "o1", Tagged(order="o1", tags=words))
+        signals = "SELECT FROM malote.outbox WHERE position(%s IN payload) > 0"
+        assert db.execute(signals, [f'"tags":[{expected}]'.encode()]).rowcount == 1
+
+
 def test_a_stored_set_may_have_any_order_but_no_other_elements(service: Service[Tx], db: Tx) -> None:
     sagas, text = service.saga(build()), json.dumps(build().document())
     assert text.count('"alpha", "beta"') == 7

@@ -86,6 +86,19 @@ test("changes are assigned, also to required fields", async () => {
   assert.deepEqual(await run(exact, { ...trip, total: 2n ** 53n }), { total: 2n ** 53n + 1n, size: "L" });
 });
 
+test("a changed element gets a warning", async (t) => {
+  const warn = t.mock.method(process, "emitWarning", nothing);
+  const State = z.object({ id: text, lines: z.array(z.object({ cents: z.int() })) });
+  for (const cents of [5, 9]) {
+    const built = new Saga("trip", 1, State, { key }).step("a", (_, line) => void (line.cents = 5), {
+      each: "state.lines",
+    });
+    await run(built, { id: "t1", lines: [], malote_element: { cents } });
+    assert.equal(warn.mock.callCount(), Number(cents !== 5));
+  }
+  assert.match(String(warn.mock.calls[0]?.arguments[0]), /changed its element/);
+});
+
 test("a change that would be lost fails the attempt", async () => {
   const cents = { changes: ["cents"] } as const;
   await assert.rejects(run(saga().step("a", price)), /listed in "changes"/);

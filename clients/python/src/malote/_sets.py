@@ -34,7 +34,7 @@ def has_set(value: object) -> bool:
     return any(_sets(value))
 
 
-def in_stable_order(value: object) -> object:
+def in_stable_order[T](value: T) -> T:
     """Copies a value whose order depends on the seed. A set of numbers keeps the order that stored documents have."""
     copies: dict[int, object] = {}
     for found in _sets(value):

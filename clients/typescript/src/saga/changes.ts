@@ -8,6 +8,7 @@ import { stringify } from "../json.js";
 import type { Key, MessageType } from "../message.js";
 import { Pending } from "../replies.js";
 import { validate } from "../validated.js";
+import { ELEMENT } from "./element.js";
 import type { AnyData } from "./options.js";
 
 export type AnyFunction = (state: unknown, txOrKey: unknown, command: Delivery) => unknown;
@@ -35,6 +36,8 @@ export function checked(
     const before = snapshot(state);
     const wasSet = stateFields.filter((name) => ((state as AnyData)[name] ?? null) !== null);
     const key = keyField && ((state as Record<string, Key>)[keyField] ?? command.key);
+    const element = (command.data as AnyData | undefined)?.[ELEMENT];
+    const elementBefore = textOf(element);
     const result = await run(state, txOrKey, command);
     throwErrorIn(result, changes);
     const hasChanges = changes && !(result instanceof Pending);
@@ -43,6 +46,14 @@ export function checked(
     const isMissing = hasChanges && changes.length > 0 && !result;
     if (isMissing || typeof returned !== "object" || Array.isArray(returned)) {
       throw new UsageError(`${type} must return its changes as an object: { ${changes?.join(", ")} }`);
+    }
+    // no failure, because the function may have needed the change only for itself
+    if (textOf(element) !== elementBefore && !warned.has(ELEMENT)) {
+      warned.add(ELEMENT);
+      const problem =
+        `${type} changed its element, which is only a copy, so the state's list stays as it was; ` +
+        'change a copy, and store a result with "done"';
+      process.emitWarning(problem, "MaloteWarning");
     }
     const after = snapshot(state);
     for (const name of new Set([...before.keys(), ...after.keys()])) {

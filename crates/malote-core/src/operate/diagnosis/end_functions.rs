@@ -3,10 +3,12 @@
 //! The libraries call a saga's end function for the event `SAGA.on-end`, which has a topic of its own. A release without
 //! that function does not read the topic, so no message is parked, and no other finding would appear.
 
-use super::ServiceSnapshot;
+use super::{ServiceSnapshot, at_least};
 use crate::{
     finding::{Finding, Kind},
     routing::{Activity, Releases, StoredRelease},
+    store::inspect::UnhandledType,
+    text::age,
 };
 use std::{collections::BTreeSet, time::Duration};
 
@@ -26,8 +28,23 @@ pub(super) fn missing(service: &ServiceSnapshot) -> Option<Finding> {
     Some(Finding::new(Kind::NoHandler, summary).advice(advice).critical_if(true))
 }
 
+/// The parked calls of an end function, if that is the type. The running release has the function, but not for their sagas' version.
+pub(super) fn withheld(service: &ServiceSnapshot, parked: &UnhandledType, seconds: f64) -> Option<Finding> {
+    let saga = &service.outlines.iter().find(|outline| event_type(&outline.saga) == parked.kind)?.saga;
+    let (calls, oldest) = (at_least(parked.keys, "call"), age(seconds));
+    let summary = format!(
+        "the end function of the saga {saga} is waiting for another release in {calls}, the oldest for {oldest}"
+    );
+    let advice = "Start a release that has the version of those sagas. After an hour without one, the calls become dead letters.";
+    Some(Finding::new(Kind::NoHandler, summary).advice(advice).command(&["parked", "--class", "unhandled"]))
+}
+
+fn event_type(saga: &str) -> String {
+    format!("{}.on-end", saga.replace(' ', "-"))
+}
+
 fn is_missing(service: &ServiceSnapshot, saga: &str) -> bool {
-    let kind = format!("{}.on-end", saga.replace(' ', "-"));
+    let kind = event_type(saga);
     let handling = service.releases.iter().filter(|of| of.handles(&kind) && of.has_version(saga, 1));
     let Some(last) = handling.min_by_key(|of| of.release.silent) else { return false };
     let running = Releases::of(&service.running_releases, &last.consumer);

@@ -124,6 +124,17 @@ mod tests {
     }
 
     #[test]
+    fn a_withheld_end_function_is_critical_like_a_command() {
+        for (oldest_seconds, expected) in [(1.0, Severity::Warning), (20.0, Severity::Critical)] {
+            let unhandled =
+                UnhandledType { consumer: "shop".into(), kind: "trip.on-end".into(), keys: 1, oldest_seconds };
+            let found = findings(|service| service.unhandled.push(unhandled));
+            assert!(found[0].summary.starts_with("the end function of the saga trip is waiting"), "{found:?}");
+            assert_eq!(found[0].severity, expected);
+        }
+    }
+
+    #[test]
     fn giving_up_is_suggested_for_a_missing_handler_but_not_for_a_function() {
         for (kind, is_suggested) in [("paid", true), ("trip.hotel", false), ("trip.hotel.undo", false)] {
             let unhandled = UnhandledType { consumer: "shop".into(), kind: kind.into(), keys: 1, oldest_seconds: 1.0 };

@@ -1,6 +1,6 @@
 //! Findings about messages that wait for a consumer: in its backlog, or parked in its database.
 
-use super::{BACKLOG_SECONDS, Broker, Limits, ServiceSnapshot, Snapshot, at_least, functions};
+use super::{BACKLOG_SECONDS, Broker, Limits, ServiceSnapshot, Snapshot, at_least, end_functions, functions};
 use crate::{
     delivery::{Backlog, TypeLimit},
     event::pattern,
@@ -201,11 +201,13 @@ impl Waits<'_> {
             let seconds = self.oldest(Class::Unhandled, &of.consumer, &of.kind, of.oldest_seconds);
             let is_command = Releases::of(&self.service.releases, &of.consumer).is_command(&of.kind);
             let is_rolling = is_command && self.has_handler(of);
+            let end_function = end_functions::withheld(self.service, of, seconds);
+            let is_awaited = end_function.is_some() || (is_command && !is_rolling);
             let finding = match SagaFunction::called_by(&of.kind, &self.service.outlines) {
                 Some(function) => functions::missing(function, of.keys, seconds),
-                None => missing_handler(of, is_rolling, seconds),
+                None => end_function.unwrap_or_else(|| missing_handler(of, is_rolling, seconds)),
             };
-            let is_late_command = is_command && !is_rolling && of.oldest_seconds > UNHANDLED_COMMAND_SECONDS;
+            let is_late_command = is_awaited && of.oldest_seconds > UNHANDLED_COMMAND_SECONDS;
             let is_late = self.is_too_old(seconds) || is_late_command;
             finding.critical_if(is_late && !self.is_exempt(&of.consumer, Some(&of.kind)))
         })

@@ -21,7 +21,9 @@ use super::{
     calls::{CONDITION_FIELD, Placed, are_same},
     deployed::versions_between,
     json::Json,
+    members::field_of,
     model::{End, Request, Step},
+    schema,
     undos::UNDO_FIELD,
     value::{Mapping, split_target},
 };
@@ -38,6 +40,7 @@ impl Deployed {
         if !self.runs_own_functions(document) {
             let comparison = Comparison { document, today, reported };
             warnings.extend(comparison.top_level());
+            warnings.extend(comparison.narrowed_members());
             warnings.extend(comparison.added_and_removed_steps());
             warnings.extend(comparison.order());
             for ((_, old), (_, new)) in comparison.common_steps() {
@@ -145,6 +148,26 @@ impl<'d> Comparison<'d> {
                 "messages" => warnings.extend(self.messages()),
                 "on_end" => warnings.extend(End::all().filter_map(|end| self.end(end))),
                 key => warnings.push(format!("they keep their own `{key}`")),
+            }
+        }
+        warnings
+    }
+
+    /// The members with a value, or without one, that today's functions would reject.
+    fn narrowed_members(self) -> Vec<String> {
+        let [old, new] = [self.document, self.today].map(|document| schema::types(document.state_schema()));
+        let mut warnings = Vec::new();
+        for (path, old_types) in old.iter().filter(|(path, _)| *path != field_of(path)) {
+            let Some(new_types) = new.get(path) else { continue };
+            let is_accepted =
+                |kind: &&str| new_types.contains(kind) || (*kind == "integer" && new_types.contains("number"));
+            let is_newly_required = self.today.members.is_required(path) && !self.document.members.is_required(path);
+            let rejected = old_types.iter().copied().find(|kind| !is_accepted(kind));
+            if let Some(kind) = rejected.or(is_newly_required.then_some("absent")) {
+                warnings.push(format!(
+                    "their `{path}` may be {kind}, which version {} rejects; such a saga becomes stuck, unless you keep its own functions",
+                    self.today.version()
+                ));
             }
         }
         warnings

@@ -113,6 +113,14 @@ pub(super) fn members(value: &RawValue) -> Option<BTreeMap<String, &RawValue>> {
     serde_json::from_str(value.get()).ok()
 }
 
+/// The members in the order in which they were written.
+pub(super) fn ordered_members(value: &RawValue) -> Option<Vec<(String, &RawValue)>> {
+    let mut members = Vec::from_iter(members(value)?);
+    // the values borrow from the object's text, so their addresses give that order
+    members.sort_by_key(|(_, member)| member.get().as_ptr());
+    Some(members)
+}
+
 pub(super) fn items(value: &RawValue) -> Option<Vec<&RawValue>> {
     serde_json::from_str(value.get()).ok()
 }

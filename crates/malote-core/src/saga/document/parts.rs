@@ -87,11 +87,8 @@ impl Each {
         let elements: Vec<Json> = if let Some(items) = json::items(value) {
             items.into_iter().map(ToOwned::to_owned).collect()
         } else if self.takes_names()
-            && let Some(members) = json::members(value)
+            && let Some(members) = json::ordered_members(value)
         {
-            // the values borrow from the object's text, so their addresses give the order in which they were written
-            let mut members = Vec::from_iter(members);
-            members.sort_by_key(|(_, member)| member.get().as_ptr());
             members.iter().map(|(key, _)| json::encode(key)).collect::<Result<_, _>>()?
         } else {
             return Err(format!("`{source}` must be an array, not {}", json::describe(value)));

@@ -7,7 +7,7 @@
 
 use super::members::Member;
 use serde_json::Value;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The most subschemas that are read. References can multiply them.
 const MAX_SUBSCHEMAS: usize = 50_000;
@@ -15,9 +15,12 @@ const MAX_DEPTH: usize = 64;
 
 /// `None` if the schema is too large, since a partial list would make properties look removed.
 pub(super) fn properties(schema: &Value) -> Option<BTreeMap<String, Member>> {
-    let mut walk = Walk { root: schema, open_references: Vec::new(), visited: 0, found: BTreeMap::new() };
-    walk.visit(schema, "", 0);
-    if walk.visited > MAX_SUBSCHEMAS { None } else { Some(walk.found) }
+    Walk::over(schema).map(|walk| walk.found)
+}
+
+/// The JSON types that each path may have. A path without any is unknown, or takes every value.
+pub(super) fn types(schema: &Value) -> BTreeMap<String, BTreeSet<&str>> {
+    Walk::over(schema).map(|walk| walk.types).unwrap_or_default()
 }
 
 struct Walk<'s> {
@@ -26,9 +29,17 @@ struct Walk<'s> {
     open_references: Vec<&'s str>,
     visited: usize,
     found: BTreeMap<String, Member>,
+    types: BTreeMap<String, BTreeSet<&'s str>>,
 }
 
 impl<'s> Walk<'s> {
+    fn over(root: &'s Value) -> Option<Self> {
+        let mut walk =
+            Self { root, open_references: Vec::new(), visited: 0, found: BTreeMap::new(), types: BTreeMap::new() };
+        walk.visit(root, "", 0);
+        (walk.visited <= MAX_SUBSCHEMAS).then_some(walk)
+    }
+
     /// `schema` describes the value at `path`.
     fn visit(&mut self, schema: &'s Value, path: &str, depth: usize) {
         if !schema.is_object() {
@@ -37,6 +48,9 @@ impl<'s> Walk<'s> {
         self.visited += 1;
         if self.visited > MAX_SUBSCHEMAS || depth > MAX_DEPTH {
             return;
+        }
+        for kind in list(schema, "type").chain([&schema["type"]]).filter_map(Value::as_str) {
+            self.types.entry(without_variant(path).to_owned()).or_default().insert(kind);
         }
         self.follow_reference(schema, path, depth);
         for part in list(schema, "allOf") {
@@ -91,6 +105,14 @@ impl<'s> Walk<'s> {
             let is_required = is_listed && property.get("default").is_none();
             self.found.insert(property_path, Member { default: property["default"].clone(), is_required });
         }
+    }
+}
+
+/// All variants of a union are types of one value, so `payment[2]` is `payment`.
+fn without_variant(path: &str) -> &str {
+    match path.strip_suffix(']').and_then(|path| path.rsplit_once('[')) {
+        Some((union, number)) if !number.is_empty() => without_variant(union),
+        _ => path,
     }
 }
 

@@ -63,18 +63,20 @@ impl State {
 
     /// Puts the entries of an object in the order of the parts, after those that belong to none.
     pub(super) fn sort_entries(&mut self, field: &str, parts: &[String]) -> Result<(), String> {
-        let mut entries = self.get(field).and_then(json::members).unwrap_or_default();
-        let of_parts = Vec::from_iter(parts.iter().filter_map(|part| entries.remove_entry(part)));
-        let object = json::encode(&Entries(entries.into_iter().chain(of_parts).collect()))?;
+        let mut entries = self.get(field).and_then(json::ordered_members).unwrap_or_default();
+        let positions: BTreeMap<&String, usize> = parts.iter().zip(0..).collect();
+        entries.sort_by_key(|(name, _)| positions.get(name));
+        let object = json::encode(&Entries(entries))?;
         self.fields.insert(field.to_owned(), object);
         Ok(())
     }
 
     fn with_entry(&self, field: &str, part: &str, value: &RawValue) -> Result<Json, String> {
-        let entries = self.get(field).map_or(Some(BTreeMap::new()), json::members);
+        let entries = self.get(field).map_or(Some(Vec::new()), json::ordered_members);
         let mut entries = entries.ok_or_else(|| format!("`state.{field}` is not an object"))?;
-        entries.insert(part.to_owned(), value);
-        let object = json::encode(&entries)?;
+        entries.retain(|(name, _)| name != part);
+        entries.push((part.to_owned(), value));
+        let object = json::encode(&Entries(entries))?;
         json::check_size(object.get().len()).map(|()| object)
     }
 }

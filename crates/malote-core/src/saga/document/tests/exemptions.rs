@@ -70,6 +70,29 @@ fn a_waiver_excuses_the_versions_that_it_names_or_else_all() {
 }
 
 #[test]
+fn a_member_that_accepts_less_than_before_is_reported() {
+    let version = |number: u32, types: &[&str], required: &[&str]| {
+        let mut document = first();
+        (document["version"], document["state"]["lines"]) = (number.into(), "array?".into());
+        let variants = Vec::from_iter(types.iter().map(|kind| json!({"type": kind})));
+        let line = json!({"properties": {"weight": {"anyOf": variants}}, "required": required});
+        let states = json!({"order": {number.to_string(): {"properties": {"lines": {"items": line}}}}});
+        Document::parse_all(&json!({"sagas": [document], "saga_states": states}).to_string()).unwrap().remove(0)
+    };
+    let old = version(1, &["integer", "null"], &[]);
+    for (types, required, expected) in [
+        (&["null", "number", "string"][..], &[][..], ""),
+        (&[], &[], ""),
+        (&["string", "null"], &[], "`lines[].weight` may be integer"),
+        (&["integer"], &[], "`lines[].weight` may be null"),
+        (&["integer", "null"], &["weight"], "`lines[].weight` may be absent"),
+    ] {
+        let warnings = Deployed::new(&[version(2, types, required)], []).warnings(&old, &[].into()).concat();
+        assert!(warnings.contains(expected) && warnings.is_empty() == expected.is_empty(), "{types:?}: {warnings}");
+    }
+}
+
+#[test]
 fn neither_a_waiver_nor_own_functions_hide_a_later_change() {
     let stored = [parse(&first()), parse(&second(add_tax))];
     for (default, is_named) in [(7, false), (200, true)] {

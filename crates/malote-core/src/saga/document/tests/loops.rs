@@ -55,6 +55,15 @@ fn deferred_parts_wait_together_and_their_results_keep_the_order_of_the_list() {
 }
 
 #[test]
+fn a_loop_keeps_the_order_of_the_entries_that_were_there() {
+    let document = document(&format!("{{{LOOP},{UNDO},'done':{{'map[part]':'reply.n'}}}}"));
+    let mut run = Run::start(&document, "{'id':'k','list':['c','a'],'map':{'z':0,'a':0,'m':0}}");
+    run.reply("did", "{'n':1}");
+    run.reply("did", "{'n':2}");
+    assert!(run.instance.state.contains(&json("'map':{'z':0,'m':0,'c':1,'a':2}")), "{}", run.instance.state);
+}
+
+#[test]
 fn the_keys_of_an_object_run_in_the_order_in_which_they_were_written() {
     let document = document(&format!("{{{},{UNDO}}}", LOOP.replace("state.list", "state.map")));
     let mut run = Run::start(&document, "{'id':'k','map':{'c':1,'a':2,'b':3}}");
