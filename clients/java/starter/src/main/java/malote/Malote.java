@@ -43,7 +43,8 @@ public interface Malote {
   boolean cancel(UUID id);
 
   /**
-   * Answers a {@link Pending} command with a {@link Reply}, or with one of the messages that it names.
+   * Answers a {@link Pending} command with a {@link Reply}, or with one of the messages that it names. For a saga's
+   * function, pass {@link Saga#doneReply} or {@link Saga#refusedReply}.
    *
    * @throws NotFound if no command is pending under the reference
    */

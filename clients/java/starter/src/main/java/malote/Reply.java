@@ -2,7 +2,7 @@ package malote;
 
 import malote.internal.payload.MessageType;
 
-/** A derived reply to a {@link Command}, for {@link Malote#sendReply} and tests. */
+/** A derived reply to a {@link Command} or to a saga's function, for {@link Malote#sendReply} and tests. */
 public record Reply(String type, String topic, Object payload) {
   /** The result of {@link Malote#sendReply}. */
   public enum Outcome {

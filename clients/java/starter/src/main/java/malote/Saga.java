@@ -44,6 +44,20 @@ public interface Saga<S> {
   /** Also returns once the saga has passed that step. */
   Optional<SagaInstance<S>> await(Object key, Duration limit, String step) throws InterruptedException;
 
+  /** Builds the success of a function without a result; see {@link #doneReply(String, Object)}. */
+  default Reply doneReply(String step) {
+    return doneReply(step, null);
+  }
+
+  /**
+   * Builds the success of a function that has returned {@link Pending}, for {@link Malote#sendReply}. {@code step} is
+   * "STEP" or "STEP.undo", also for an element. An instance from before a rename needs the step's former name.
+   */
+  Reply doneReply(String step, Object result);
+
+  /** Builds a function's refusal; see {@link #doneReply(String, Object)}. */
+  Reply refusedReply(String step, String reason);
+
   /** The definition as JSON, as the sidecar stores it. */
   String document();
 }

@@ -26,7 +26,8 @@ import malote.internal.saga.Step.Kind;
  *
  * <p>A <i>step</i> function runs in a transaction that commits once. An <i>effect</i> runs outside any, and may be
  * repeated with the same idempotency key. {@link Refuse} refuses either, and the saga then undoes its earlier steps.
- * Any other exception is retried, and finally makes the saga stuck.
+ * Any other exception is retried, and finally makes the saga stuck. To reply later, a function or its undo returns
+ * {@link Pending}.
  */
 public final class SagaBuilder<S> extends StepOptions<SagaBuilder<S>> {
   private final Class<S> state;
@@ -169,9 +170,19 @@ public final class SagaBuilder<S> extends StepOptions<SagaBuilder<S>> {
     return addUndo(SagaFunction.stepForEach(state, element, function));
   }
 
+  /** The same with a result, or with {@link Pending}. */
+  public <E, R> SagaBuilder<S> undoForEach(Class<E> element, Class<R> result, Call2<S, E, R> function) {
+    return addUndo(SagaFunction.stepForEach(state, element, result, function));
+  }
+
   /** Compensates {@link #effectForEach}. */
   public <E> SagaBuilder<S> undoForEach(Class<E> element, Action3<S, E, String> function) {
     return addUndo(SagaFunction.effectForEach(state, element, function));
+  }
+
+  /** The same with a result, or with {@link Pending}. */
+  public <E, R> SagaBuilder<S> undoForEach(Class<E> element, Class<R> result, Call3<S, E, String, R> function) {
+    return addUndo(SagaFunction.effectForEach(state, element, result, function));
   }
 
   /** Sets options of the last undo, as in {@code undoOptions(undo -> undo.within(limit))}. */

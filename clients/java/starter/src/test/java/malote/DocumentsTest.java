@@ -166,6 +166,13 @@ class DocumentsTest {
         Map.entry("t.d does not wait",
             saga -> saga.effect("d", (trip, key) -> retrying(() -> CompletableFuture.completedFuture(1)))),
         Map.entry("t.e discards its Done; publish it", saga -> saga.step("e", trip -> new Done(trip.id()))),
+        Map.entry("t.f discards its Pending", saga -> saga.step("f", trip -> new Pending(trip.id()))),
+        Map.entry("pass Pending.class before the function", saga -> saga.effect("a", (trip, key) -> {})
+            .undo((trip, key) -> new Pending(key))),
+        Map.entry("an end function has no reply to defer",
+            saga -> saga.onEnd((trip, ending) -> new Pending(trip.id()))),
+        Map.entry("Pending.class stores no reference", saga -> saga.step("a", Pending.class, trip -> null)
+            .whenDone("ticket", reply("reference"))),
         Map.entry("t.b discards its Trip", saga -> saga.step("b", DocumentsTest::longer)),
         Map.entry("t.a.undo does not wait for its CompletableFuture",
             saga -> saga.effect("a", (trip, key) -> {}).undo((trip, key) -> CompletableFuture.runAsync(() -> {}))),
@@ -206,6 +213,26 @@ class DocumentsTest {
     }).step("b", trip -> CompletableFuture.completedFuture(1).thenCompose(CompletableFuture::completedFuture).join())
         .build();
     assertThat(json.parse(saga.document()).get("steps")).hasSize(2);
+  }
+
+  @Test
+  void aDeferralLeavesTheDocumentAsItIs() {
+    var immediate = malote.saga("t", 1, Trip.class, "id").step("a", trip -> {}).step("b", Price.class, trip -> null);
+    var deferred = MaloteTest.withoutDatabase().saga("t", 1, Trip.class, "id")
+        .step("a", Pending.class, trip -> new Pending("a")).step("b", Pending.or(Price.class), trip -> new Pending("b"))
+        .build();
+    assertThat(deferred.document()).isEqualTo(immediate.build().document());
+    assertThatThrownBy(() -> deferred.doneReply("b")).hasMessageContaining("needs malote.DocumentsTest$Price");
+    assertThatThrownBy(() -> deferred.refusedReply("c", "no")).hasMessageContaining("no step or undo c");
+  }
+
+  @Test
+  void pendingIsNoResultForAStateWithAReference() {
+    record Payment(String id, @Nullable String reference) {}
+
+    assertThatThrownBy(() -> malote.saga("t", 1, Payment.class, "id")
+        .effect("a", Pending.class, (payment, key) -> new Pending(key)).pivot().build())
+        .hasMessageContaining("Pending.or(Void.class)");
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
@@ -19,12 +20,17 @@ import java.time.LocalDate;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
+import java.util.Collections;
 import java.util.Date;
+import java.util.EnumSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import malote.internal.payload.Json;
 import malote.internal.payload.Shape.Mismatch;
@@ -192,6 +198,29 @@ class PayloadTest {
   void aMissingOrCoercedValueIsRejectedByItsPath(String payload, String message) {
     assertThatThrownBy(() -> json.read(json.parse(payload), Order.class)).isInstanceOf(Mismatch.class)
         .hasMessage(message);
+  }
+
+  @Test
+  void aStableTextSortsOnlySetsWithoutAnOrder() {
+    record Sets(Map<String, List<Optional<Set<Set<Integer>>>>> deep, Set<Means> means, Set<Map<String, Integer>> maps,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable Set<String> none, Set<String> linked, Set<String> sorted,
+        Set<Size> sizes) {}
+
+    var value = new Sets(Map.of("k", List.of(Optional.of(unordered(unordered(3, 2), unordered(4, 1))))),
+        unordered(new Card("2"), new Card("1")),
+        unordered(new TreeMap<>(Map.of("a", 2, "b", 1)).reversed(), new TreeMap<>(Map.of("a", 1, "b", 2)).reversed()),
+        null, new LinkedHashSet<>(List.of("b", "a")), new TreeSet<>(Set.of("a", "b")).reversed(),
+        EnumSet.allOf(Size.class));
+    assertThat(json.writeStable(value).tree()).isEqualTo(json.parse(
+        """
+            {"deep": {"k": [[[1, 4], [2, 3]]]}, "means": [{"@type": "Card", "number": "1"}, {"@type": "Card", "number": "2"}],
+             "maps": [{"a": 1, "b": 2}, {"a": 2, "b": 1}], "linked": ["b", "a"], "sorted": ["b", "a"],
+             "sizes": ["SMALL", "LARGE"]}"""));
+  }
+
+  /** It hides its order, which stands for that of one JVM. */
+  private static <T> Set<T> unordered(T first, T second) {
+    return Collections.unmodifiableSet(new LinkedHashSet<>(List.of(first, second)));
   }
 
   @Test

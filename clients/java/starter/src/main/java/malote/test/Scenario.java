@@ -99,7 +99,7 @@ public final class Scenario<S> {
 
   /** Sends a signal. */
   public Scenario<S> signal(Object signal) {
-    return then(Map.of("signal", MessageType.of(signal.getClass()).type(), "payload", json.write(signal).tree()));
+    return then(Map.of("signal", MessageType.of(signal.getClass()).type(), "payload", json.writeStable(signal).tree()));
   }
 
   /** Lets time pass, which fires deadlines and retries. */
@@ -132,7 +132,7 @@ public final class Scenario<S> {
     var all = new ArrayList<>(script);
     var end = functions.values().stream().anyMatch(BoundFunction::isEmpty) ? Math.min(1, all.size()) : all.size();
     for (var seen = 0;;) {
-      var scenario = json.text(Map.of("state", json.write(state).tree(), "script", all.subList(0, end)));
+      var scenario = json.text(Map.of("state", json.writeStable(state).tree(), "script", all.subList(0, end)));
       var output = json.parse(run(saga.document(), "test", scenario));
       var answers = output.get("sent").valueStream().skip(seen).distinct()
           .filter(sent -> functions.containsKey(typeOf(sent)) && functions.get(typeOf(sent)).isEmpty())

@@ -20,6 +20,7 @@ import jakarta.persistence.PreUpdate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import malote.Bytes;
@@ -27,10 +28,12 @@ import malote.Command;
 import malote.EffectHandler;
 import malote.Emits;
 import malote.Functions.Action;
+import malote.Functions.Call;
 import malote.Malote;
 import malote.Message;
 import malote.MessageHandler;
 import malote.MessageInterceptor;
+import malote.Pending;
 import malote.Refuse;
 import malote.Saga;
 import org.jspecify.annotations.Nullable;
@@ -83,6 +86,15 @@ class Shop {
   record AfterCommit(Runnable work) {}
 
   record Cart(String id, List<String> skus, Map<String, String> bins, @Nullable String bin) {}
+
+  static class Line {
+    public long cents;
+  }
+
+  record Seats(String id, Set<String> seats, List<Line> lines, Map<String, Long> prices) {}
+
+  @Message(type = "chosen.v1")
+  record Chosen(Set<String> meals) {}
 
   @Entity(name = "account")
   @EntityListeners(Announcer.class)
@@ -185,6 +197,35 @@ class Shop {
         .waitFor("payment", Paid.class, Duration.ofDays(1)).onlyIf(cart -> cart.skus().size() > 1)
         .send("reserve", Reserve.class).pivot()
         .onEnd((cart, ending) -> calls.add(ending.status() + " " + ending.reason() + " " + cart.bin())).build();
+  }
+
+  /** Each reference is the cart's ID and a name. */
+  @Bean
+  Saga<Cart> deferred(Malote malote) {
+    return malote.saga("deferred", 1, Cart.class, "id")
+        .step("open", Pending.class, cart -> new Pending(cart.id() + "open"))
+        .undo(Cart.class, Pending.class, cart -> new Pending(cart.id() + "close"))
+        .stepForEach("hold", state("skus"), String.class, Pending.class, (cart, sku) -> new Pending(cart.id() + sku))
+        .undoForEach(String.class, Pending.class, (cart, sku) -> new Pending(cart.id() + "release " + sku))
+        .effect("find", Pending.or(Bin.class), (cart, key) -> new Pending(cart.id() + "find")).nothingToUndo()
+        .effect("collect", Pending.class, (cart, key) -> new Pending(cart.id() + "collect")).pivot().build();
+  }
+
+  static volatile Call<Seats, Object> effect;
+
+  /** Its instances wait, so that only tests call its functions. */
+  @Bean
+  Saga<Seats> seating(Malote malote) {
+    return malote.saga("seating", 1, Seats.class, "id").waitFor("payment", Paid.class, Duration.ofDays(1))
+        .waitFor("meals", Chosen.class, Duration.ofDays(1))
+        .stepForEach("lose", state("lines"), Line.class, (seats, line) -> line.cents++)
+        .stepForEach("keep", state("lines"), Line.class, Line.class, (seats, line) -> {
+          line.cents++;
+          return line;
+        }).whenDone("prices[part]", reply("cents"))
+        .step("forget", Pending.class, seats -> null)
+        .step("lose-state", Pending.class, seats -> new Pending("" + seats.seats().add("lost")))
+        .effect("call", Pending.or(Void.class), (seats, key) -> effect.run(seats)).pivot().build();
   }
 
   @Bean

@@ -11,9 +11,12 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -24,6 +27,7 @@ import malote.Databases;
 import malote.Functions.Action;
 import malote.Malote;
 import malote.MessageInterceptor;
+import malote.NotFound;
 import malote.Reply;
 import malote.Saga;
 import malote.SagaStatus;
@@ -33,6 +37,7 @@ import malote.shop.Shop.Bin;
 import malote.shop.Shop.Cart;
 import malote.shop.Shop.Noted;
 import malote.shop.Shop.Reserve;
+import malote.shop.Shop.Seats;
 import malote.test.MaloteTest;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.junit.jupiter.api.AfterEach;
@@ -71,6 +76,8 @@ class ShopTest {
   @Autowired private Saga<Cart> checkout;
   @Autowired private Saga<Cart> older;
   @Autowired private Saga<Cart> edit;
+  @Autowired private Saga<Cart> deferred;
+  @Autowired private Saga<Seats> seating;
   private final String id = UUID.randomUUID().toString();
 
   @DynamicPropertySource
@@ -397,6 +404,60 @@ class ShopTest {
   }
 
   @Test
+  void stepsElementsEffectsAndUndosDeferTheirReplies() throws Exception {
+    commit(() -> deferred.start(cart("a", "b")));
+    answer("open", deferred.doneReply("open"));
+    answer("b", deferred.doneReply("hold"));
+    answer("a", deferred.doneReply("hold"));
+    answer("find", deferred.doneReply("find", new Bin("found")));
+    answer("collect", deferred.refusedReply("collect", "not paid"));
+    answer("release b", deferred.doneReply("hold.undo"));
+    answer("release a", deferred.doneReply("hold.undo"));
+    answer("close", deferred.doneReply("open.undo"));
+    var instance = deferred.await(id, LIMIT).orElseThrow();
+    assertThat(List.of(instance.status(), instance.state().bin())).containsExactly(SagaStatus.COMPENSATED, "found");
+    assertThat(instance.reason()).contains("not paid");
+  }
+
+  @Test
+  void aFunctionThatMayDeferIsCheckedLikeAnyOther() throws Exception {
+    Shop.effect = seats -> null;
+    assertThat(call("call", seats())).containsExactly(seating.doneReply("call"));
+    Shop.effect = seats -> new Bin("lost");
+    assertThatThrownBy(() -> call("call", seats())).hasMessageContaining("needs no result");
+    assertThatThrownBy(() -> call("forget", seats())).hasMessageContaining("must return a Pending");
+    assertThatThrownBy(() -> call("lose-state", seats())).hasMessageContaining("changed seats in its input");
+  }
+
+  @Test
+  void aChangedElementFailsItsFunctionUnlessItIsTheResult() throws Exception {
+    var input = Map.of("id", id, "seats", List.of(), "lines", List.of(), "prices", Map.of(), "malote_element",
+        new Shop.Line());
+    assertThatThrownBy(() -> call("lose", input)).hasMessageContaining("changed its element");
+    assertThat(call("keep", input)).singleElement().extracting("payload.cents").isEqualTo(1L);
+  }
+
+  @Test
+  void theOrderOfASetChangesNeitherAStartNorASignal() {
+    commit(() -> seating.start(seats("b", "a")));
+    assertThat(seating.read(id).orElseThrow().state().seats()).containsExactly("a", "b");
+    commit(() -> assertThat(seating.signal(id, new Shop.Chosen(unordered("b", "a")))).isTrue());
+    commit(() -> assertThat(seating.signal(id, new Shop.Chosen(unordered("a", "b")))).isTrue());
+  }
+
+  @Test
+  void aSagasEffectStartsAChildButChangesNothingElse() throws Exception {
+    Shop.effect = seats -> after(() -> commit(() -> older.start(cart())));
+    assertThat(call("call", seats())).containsExactly(seating.doneReply("call"));
+    assertThat(older.read(id)).isPresent();
+    Shop.effect = seats -> after(() -> commit(() -> malote.publish(new Noted(id))));
+    assertThatThrownBy(() -> call("call", seats())).hasMessageContaining("make it in a step");
+    Shop.Handlers.work = key -> commit(() -> older.start(cart()));
+    assertThatThrownBy(() -> MaloteTest.deliver(malote, new Shop.Called(id)))
+        .hasMessageContaining("in an effect, return");
+  }
+
+  @Test
   void anInterceptorTakesTheTenantFromARecordHeader() throws Exception {
     intercept(new Tenants().tenants(malote));
     var seen = new ArrayList<String>();
@@ -418,6 +479,24 @@ class ShopTest {
   void removeInterceptor() { Shop.interceptor = (message, invocation) -> invocation.proceed(); }
 
   private Cart cart(String... skus) { return new Cart(id, List.of(skus), Map.of(), null); }
+
+  private Seats seats(String... seats) { return new Seats(id, unordered(seats), List.of(), Map.of()); }
+
+  /** It hides its order, which stands for that of one JVM. */
+  private static Set<String> unordered(String... items) {
+    return Collections.unmodifiableSet(new LinkedHashSet<>(List.of(items)));
+  }
+
+  private List<Object> call(String step, Object input) throws Exception {
+    return MaloteTest.deliver(malote, seating, step, input, Map.of());
+  }
+
+  /** Repeats the reply until its operation is pending, as a provider repeats a webhook. */
+  private void answer(String name, Reply reply) {
+    await().atMost(LIMIT).pollInterval(Duration.ofMillis(10)).ignoreException(NotFound.class).until(
+        () -> new TransactionTemplate(manager).execute(status -> malote.sendReply(id + name, reply)),
+        Reply.Outcome.SENT::equals);
+  }
 
   private String nextCall() throws InterruptedException { return shop.calls.poll(LIMIT.toSeconds(), TimeUnit.SECONDS); }
 

@@ -35,6 +35,7 @@ public final class Json {
 
   private final UnsetFields unsetFields = new UnsetFields(this::tree);
   private final JsonMapper mapper;
+  private final JsonMapper stableMapper;
   private final Map<Class<?>, Shape> shapes = new ConcurrentHashMap<>();
 
   public Json(List<JacksonModule> modules) {
@@ -54,6 +55,8 @@ public final class Json {
       builder.addModule((JacksonModule) BeanUtils.instantiateClass(module));
     }
     mapper = builder.addModules(modules).build();
+    stableMapper = mapper.rebuild()
+        .addModule(new SimpleModule("malote-sets").setSerializerModifier(new StableSets(mapper))).build();
   }
 
   public Shape shape(Class<?> type) {
@@ -102,9 +105,18 @@ public final class Json {
 
   /** Refuses a value that would arrive changed, or not at all. */
   public Written write(Object value) {
+    return write(value, mapper);
+  }
+
+  /** The same with sets in a stable order, for a value that the database hashes, or compares with a repeat. */
+  public Written writeStable(Object value) {
+    return write(value, stableMapper);
+  }
+
+  private Written write(Object value, JsonMapper writer) {
     var name = value.getClass().getName();
     try {
-      var text = text(value);
+      var text = writer.writeValueAsString(value);
       // Java reads a lone surrogate back, but UTF-8 cannot hold it
       if (!UTF_8.newEncoder().canEncode(text)) throw new Mismatch("", "has a lone surrogate");
       var tree = parse(text);

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import malote.Ending;
+import malote.Pending;
 import malote.Reject;
 import malote.SagaStatus;
 import malote.internal.Failure;
@@ -152,11 +153,18 @@ public final class BoundFunction {
   /** Fails if one of the function's changes would not reach the state. */
   private Object call(Object input, Object extra, String key) throws Exception {
     var before = json.tree(input);
+    var element = extra == null ? null : json.tree(extra);
     var output = function.body().run(input, extra, key);
-    var result = message.replies().success(function.result() == None.class ? null : output).payload();
+    if (element != null && output != extra && !element.equals(json.tree(extra))) {
+      throw new Failure("LostChange",
+          "the function of %s changed its element, which is only a copy; return a result, and store it with whenDone",
+          message.type());
+    }
+    var result = resultOf(output);
+    var isDeferred = result instanceof Pending;
     var after = json.tree(input);
-    var returned = json.tree(result);
-    var isState = function.result() == saga.draft.state;
+    var returned = json.tree(isDeferred ? new None() : result);
+    var isState = !isDeferred && function.result() == saga.draft.state;
     for (var name : json.fields(function.input()).keySet()) {
       if (isState && name.equals(saga.draft.key) && !before.path(name).equals(returned.path(name))) {
         throw new Failure("KeyChanged", "the function of %s changed the saga's key; return %s as it is", message.type(),
@@ -167,6 +175,7 @@ public final class BoundFunction {
             "the function of %s changed %s in its input; return that field, or change a copy", message.type(), name);
       }
     }
+    if (isDeferred) return result;
     for (var name : json.fields(function.result()).keySet()) {
       var clears = saga.mappings.mayBeUnset(name) && returned.has(name);
       if (returned.hasNonNull(name) || clears || !saga.mappings.state.containsKey(name)) continue;
@@ -181,5 +190,17 @@ public final class BoundFunction {
       }
     }
     return result;
+  }
+
+  /** A {@link Pending}, or the payload of the success. */
+  private Object resultOf(Object output) {
+    if (output instanceof Pending) return output;
+    if (function.alwaysDefers()) {
+      throw new Failure("InvalidReply",
+          "the function of %s must return a Pending; to succeed at once with null, pass Pending.or(Void.class)",
+          message.type());
+    }
+    return message.replies().success(output == null || SagaFunction.isVoid(output.getClass()) ? null : output)
+        .payload();
   }
 }

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import malote.Message;
+import malote.Pending;
 import malote.internal.Members;
 import malote.internal.payload.Json;
 import malote.internal.payload.MessageType;
@@ -165,6 +166,9 @@ final class Compiler {
           bound.message().type(), type.getSimpleName());
       require(!type.isAnnotationPresent(Message.class), "%s discards its %s; publish it", bound.message().type(),
           type.getSimpleName());
+      require(type != Pending.class, "%s discards its Pending, so it would succeed at once; %s", bound.message().type(),
+          function.role() == Role.END ? "an end function has no reply to defer"
+              : "pass Pending.class before the function, as its result class");
       require(!isResult(type),
           "%s discards its %s. To store it in the state, pass %2$s.class before the function; to drop it, assign it to a variable",
           bound.message().type(), type.getSimpleName());

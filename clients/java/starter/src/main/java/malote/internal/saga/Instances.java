@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Supplier;
+import malote.Reply;
 import malote.Saga;
 import malote.SagaInstance;
 import malote.SagaStatus;
@@ -65,16 +66,18 @@ public final class Instances<S> implements Saga<S> {
 
   @Override
   public boolean start(S state) {
-    var text = json.write(state).text();
-    return service.transactions().hasFunction("start_checked_saga")
-        ? write("malote.start_checked_saga(?::text, ?::text, ?::text)", service.name(), documentForStart.get(), text)
-        : write("malote.start_saga(?::text, ?::text, ?::text, ?::int)", service.name(), draft.name, text,
+    var text = json.writeStable(state).text();
+    var call = service.transactions().hasFunction("start_checked_saga")
+        ? new Call("malote.start_checked_saga(?::text, ?::text, ?::text)::text", service.name(), documentForStart.get(),
+            text)
+        : new Call("malote.start_saga(?::text, ?::text, ?::text, ?::int)::text", service.name(), draft.name, text,
             "" + draft.version);
+    return !"false".equals(service.transactions().startSaga(call));
   }
 
   @Override
   public boolean signal(Object key, Object signal) {
-    var payload = json.write(signal);
+    var payload = json.writeStable(signal);
     var own = payload.tree().path(draft.key);
     if ((own.isString() || own.isNumber()) && !identity(own.asString()).equals(identity(text(key)))) {
       throw new Failure("WrongKey", "%s of %s differs from the key of the saga that it is sent to; pass the same key, "
@@ -89,6 +92,20 @@ public final class Instances<S> implements Saga<S> {
   public boolean cancel(Object key, String reason) {
     return write("malote.cancel_saga(?::text, ?::text, ?::text, ?::text)", service.name(), draft.name, text(key),
         reason);
+  }
+
+  @Override
+  public Reply doneReply(String step, Object result) { return replies(step).success(result); }
+
+  @Override
+  public Reply refusedReply(String step, String reason) { return replies(step).refusal(reason); }
+
+  private MessageType.Replies replies(String step) {
+    var function = definition.function(step);
+    require(function != null && function.message().replies() != null,
+        "the saga %s has no step or undo %s that is a function; for a command, use Reply.done or Reply.refused",
+        draft.name, step);
+    return function.message().replies();
   }
 
   @Override

@@ -92,6 +92,11 @@ final class Mappings {
 
   /** Adds the fields of a function's result that {@link #incoming} would not copy, and refuses to lose any. */
   Map<String, Object> ofResult(String type, SagaFunction function, Map<String, Object> given, boolean hasParts) {
+    // Release 0.6.0 took Pending for a result with this field, so ignoring the field would change a stored document.
+    require(!function.alwaysDefers() || !state.containsKey("reference") && !reads(given, "reference"),
+        "for %s, Pending.class stores no reference in the state. Pass Pending.or(Void.class) to leave the state as it is, "
+            + "or Pending.or(RESULT.class) to store the result of the later reply",
+        type);
     var done = new TreeMap<>(given);
     for (var field : json.fields(function.result()).values()) {
       var name = field.name();

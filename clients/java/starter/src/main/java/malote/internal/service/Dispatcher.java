@@ -45,8 +45,10 @@ public final class Dispatcher {
     try {
       var work = handler.preparation().prepare(delivery);
       if (handler.kind() != Handler.Kind.SAGA_EFFECT) return attempt(delivery, handler, delivery.due(), work);
+      var result = Transactions.callSagaEffect(work);
+      if (result instanceof Pending) return attempt(delivery, handler, Delivery.never(), () -> result);
       // A success cannot be rolled back, so it is recorded however late it is.
-      var done = handler.message().replies().success(work.call());
+      var done = handler.message().replies().success(result);
       if (attempt(delivery, handler, Delivery.never(), () -> done)) return true;
       var late = new Call("malote.reply_late(?::text, ?::text, ?::text, ?::text)", delivery.token(), done.type(),
           service.json().write(done.payload()).text(), done.topic());

@@ -43,6 +43,7 @@ public final class Transactions {
       List.of("org.hibernate.event.", "org.hibernate.action.", "org.eclipse.persistence.");
   private static final Pattern BEFORE_LOCK =
       Pattern.compile("(FlushEntity|DefaultDelete)EventListener\\.|\\.pre(Update|Delete|Remove)$");
+  private static final ScopedValue<Boolean> IN_SAGA_EFFECT = ScopedValue.newInstance();
 
   private final class Mark implements TransactionSynchronization {
     private final TransactionStatus status;
@@ -137,6 +138,23 @@ public final class Transactions {
 
   /** Makes a change in the caller's transaction. Returns null if it is discarded. */
   public String write(Call call) {
+    return write(call, false);
+  }
+
+  /** The same, but a saga's effect may do it in a transaction of its own, because a repeated start changes nothing. */
+  public String startSaga(Call call) {
+    return write(call, true);
+  }
+
+  /** Calls a saga's effect, which has no transaction. */
+  static Object callSagaEffect(Callable<?> effect) throws Exception {
+    return ScopedValue.where(IN_SAGA_EFFECT, true).call(effect::call);
+  }
+
+  private String write(Call call, boolean isStart) {
+    if (IN_SAGA_EFFECT.isBound() && !isStart) {
+      throw new Failure("WrongTransaction", "a retry of the saga's effect would repeat this change; make it in a step");
+    }
     var mark = current();
     if (mark == null || mark.hasEnded) {
       throw new Failure("NoTransaction", "no transaction of malote's transaction manager could commit this change. "
@@ -144,7 +162,7 @@ public final class Transactions {
     }
     if (mark.status.isReadOnly()) throw new Failure("NoTransaction", "the transaction is read-only; remove readOnly");
     var own = ofHandler.get();
-    if (Delivery.current() != null && mark != own && (own == null || !own.hasEnded)) {
+    if (Delivery.current() != null && !IN_SAGA_EFFECT.isBound() && mark != own && (own == null || !own.hasEnded)) {
       throw new Failure("WrongTransaction", "a retry would repeat this change, because it is outside the handler's "
           + "transaction. Remove REQUIRES_NEW; in an effect, return the message or a Runnable");
     }
