@@ -51,7 +51,7 @@ public interface Saga<S> {
 
   /**
    * Builds the success of a function that has returned {@link Pending}, for {@link Malote#sendReply}. {@code step} is
-   * "STEP" or "STEP.undo", also for an element. An instance from before a rename needs the step's former name.
+   * "STEP" or "STEP.undo", also for an element.
    */
   Reply doneReply(String step, Object result);
 

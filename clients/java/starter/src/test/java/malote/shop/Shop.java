@@ -219,10 +219,6 @@ class Shop {
     return malote.saga("seating", 1, Seats.class, "id").waitFor("payment", Paid.class, Duration.ofDays(1))
         .waitFor("meals", Chosen.class, Duration.ofDays(1))
         .stepForEach("lose", state("lines"), Line.class, (seats, line) -> line.cents++)
-        .stepForEach("keep", state("lines"), Line.class, Line.class, (seats, line) -> {
-          line.cents++;
-          return line;
-        }).whenDone("prices[part]", reply("cents"))
         .step("forget", Pending.class, seats -> null)
         .step("lose-state", Pending.class, seats -> new Pending("" + seats.seats().add("lost")))
         .effect("call", Pending.or(Void.class), (seats, key) -> effect.run(seats)).pivot().build();

@@ -42,8 +42,11 @@ import malote.test.MaloteTest;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -430,11 +433,13 @@ class ShopTest {
   }
 
   @Test
-  void aChangedElementFailsItsFunctionUnlessItIsTheResult() throws Exception {
+  @ExtendWith(OutputCaptureExtension.class)
+  void aChangedElementGetsOneWarning(CapturedOutput log) throws Exception {
     var input = Map.of("id", id, "seats", List.of(), "lines", List.of(), "prices", Map.of(), "malote_element",
         new Shop.Line());
-    assertThatThrownBy(() -> call("lose", input)).hasMessageContaining("changed its element");
-    assertThat(call("keep", input)).singleElement().extracting("payload.cents").isEqualTo(1L);
+    call("lose", input);
+    call("lose", input);
+    assertThat(log.getAll()).containsOnlyOnce("seating.lose changed its element");
   }
 
   @Test

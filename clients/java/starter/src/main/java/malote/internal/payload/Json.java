@@ -108,7 +108,7 @@ public final class Json {
     return write(value, mapper);
   }
 
-  /** The same with sets in a stable order, for a value that the database hashes, or compares with a repeat. */
+  /** The same with sets in a stable order, for a value that is hashed, compared with a repeat, or looped over. */
   public Written writeStable(Object value) {
     return write(value, stableMapper);
   }

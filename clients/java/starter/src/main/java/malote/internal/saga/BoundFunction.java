@@ -155,10 +155,11 @@ public final class BoundFunction {
     var before = json.tree(input);
     var element = extra == null ? null : json.tree(extra);
     var output = function.body().run(input, extra, key);
-    if (element != null && output != extra && !element.equals(json.tree(extra))) {
-      throw new Failure("LostChange",
-          "the function of %s changed its element, which is only a copy; return a result, and store it with whenDone",
-          message.type());
+    // no failure, because the function may have needed the change only for itself
+    if (element != null && !element.equals(json.tree(extra)) && warned.add("malote_element")) {
+      LogFactory.getLog("malote")
+          .warn("the function of " + message.type() + " changed its element, which is only a copy, "
+              + "so the state's list stays as it was; change a copy, and store a result with whenDone");
     }
     var result = resultOf(output);
     var isDeferred = result instanceof Pending;

@@ -51,7 +51,7 @@ public final class Dispatcher {
       var done = handler.message().replies().success(result);
       if (attempt(delivery, handler, Delivery.never(), () -> done)) return true;
       var late = new Call("malote.reply_late(?::text, ?::text, ?::text, ?::text)", delivery.token(), done.type(),
-          service.json().write(done.payload()).text(), done.topic());
+          service.json().writeStable(done.payload()).text(), done.topic());
       capacity.run(Delivery.never(), () -> service.transactions().commit(late));
       return false;
     } catch (Exception error) {
@@ -97,7 +97,7 @@ public final class Dispatcher {
       throw new Failure("InvalidReply", "the handler of %s must return one of that command's replies, or Pending",
           message.type());
     }
-    var payload = service.json().write(reply.payload());
+    var payload = service.json().writeStable(reply.payload());
     return new Call("malote.reply(?::text, ?::text, ?::text, ?::text)", reply.type(), payload.text(),
         Service.keyOf(type, payload), Service.orNull(reply.topic()));
   }

@@ -145,7 +145,7 @@ public final class Service implements Malote {
   public Reply.Outcome sendReply(String reference, Object message) {
     var reply = MessageType.asReply(message);
     var outcome = transactions().write(new Call("malote.send_reply(?::text, ?::text, ?::text, ?::text, ?::text)",
-        name, reference, reply.type(), json.write(reply.payload()).text(), orNull(reply.topic())));
+        name, reference, reply.type(), json.writeStable(reply.payload()).text(), orNull(reply.topic())));
     return outcome == null ? Reply.Outcome.SENT : Reply.Outcome.valueOf(outcome.toUpperCase(Locale.ROOT));
   }
 
