@@ -19,7 +19,7 @@ from ._errors import Refuse, UsageError
 from ._fast_path import HeldEvents, Opening
 from ._isolation import isolated
 from ._locks import give_way_if_timed_out, giving_way
-from ._message import Bytes, Message, decode, encode, routing
+from ._message import Bytes, Message, decode, encode_for_saga, routing
 from ._offloading import call_effect
 from ._payload import as_bytes, as_json
 from ._pending import Deferral, reply_keys
@@ -159,7 +159,7 @@ class Handler:
         async def work(tx: Tx) -> bool:
             if await self.opening.admit(database, tx, [events[0].token], False, True) is None:
                 return False
-            await self._reply(database, tx, reply, encode(reply))
+            await self._reply(database, tx, reply, encode_for_saga(reply))
             return True
 
         return await _transact(database, events, outer, work)
@@ -244,7 +244,9 @@ class Handler:
         return _Input(arguments, self.step.snapshot(arguments), validated)
 
     def _encode(self, reply: Message, before: list[Any], validated: Validated | None) -> str:
-        return encode(reply, self.step.passed_through(validated, before[0], values_of(reply)) if self.step else None)
+        return encode_for_saga(
+            reply, self.step.passed_through(validated, before[0], values_of(reply)) if self.step else None
+        )
 
     async def _reply[Tx](self, database: AsyncAdapter[Tx], tx: Tx, reply: Message, payload: str) -> None:
         route = routing(type(reply))

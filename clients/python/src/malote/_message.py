@@ -14,7 +14,7 @@ from pydantic_core import to_jsonable_python
 
 from ._comparison import MASK, NARROWED, changes, refuse_loss
 from ._errors import Reject, UsageError
-from ._sets import StableSchema, _children
+from ._sets import StableSchema, _children, in_stable_order
 from ._tables import refuse_expired, restore_types
 from ._traits import traits
 from ._validated import Validated
@@ -160,6 +160,11 @@ def encode(message: BaseModel, validated: Validated | None = None, *, is_handled
             raise UsageError("; ".join([change, *known.risks]))
         warnings.warn(f"if a handler uses the same class, {change}", stacklevel=1)
     return text
+
+
+def encode_for_saga(message: BaseModel, validated: Validated | None = None, *, is_handled: bool = False) -> str:
+    """Sorts its sets, since a saga's idempotency keys, its loops and a signal's repeat depend on their order."""
+    return encode(in_stable_order(message), validated, is_handled=is_handled)
 
 
 def _refuse_constant(_: str) -> None:

@@ -24,6 +24,7 @@ from ._message import (
     Bytes,
     Message,
     encode,
+    encode_for_saga,
     key_of,
     note_handled,
     require_json,
@@ -355,7 +356,7 @@ class BaseService[Tx]:
 
     async def _send_reply(self, tx: Tx, reference: str, reply: Message) -> ReplyOutcome:
         route = routing(type(reply))
-        args = reference, route.type, encode(reply), route.topic
+        args = reference, route.type, encode_for_saga(reply), route.topic
         return cast("ReplyOutcome", await self._call(tx, "send_reply(%s, %s, %s, %s, %s)", *args))
 
     async def _call(self, tx: Tx, function: str, *args: str | None) -> str | None:

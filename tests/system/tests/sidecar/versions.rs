@@ -87,6 +87,7 @@ async fn an_unsafe_instance_is_stuck_until_one_of_the_remedies() {
         scene.declare_release(&[order(2)], &[], &format!("{WAIVER}\n{versions}"));
         let (code, text) = scene.operate(&format!("check --store {}", scene.url));
         assert_eq!((code, text.contains("a waiver without `versions`")), (expected, warns), "{text}");
+        assert_eq!(text.contains("\nwarning: the result depends on waivers"), warns, "{text}");
     }
     scene.release(&[order(2)], &[], "").await;
     let (code, text) = scene.operate(&format!("check --store {}", scene.url));

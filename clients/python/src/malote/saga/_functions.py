@@ -15,7 +15,6 @@ from .._command import Refusal, is_nothing, message_class, recast, refusal, repl
 from .._errors import UsageError
 from .._handler import Pending
 from .._message import Message, decode, routing, validate
-from .._sets import in_stable_order
 from .._validated import Validated
 from ._arguments import Argument, Element, with_fields
 from ._fields import fields_of, member
@@ -222,8 +221,7 @@ class Function:
             raise UsageError(f"{self.type} changed {self._key}, the saga's key; use another field")
         self.check_input(before, after, values_of(reply))
         self._check_exclusions(read, reply)
-        # a later loop over a set must pair the same elements with its idempotency keys after a restore
-        return in_stable_order(reply)
+        return reply
 
     def _check_exclusions(self, read: Mapping[str, object], reply: Message) -> None:
         """A value that `exclude_if` omits does not reach the state."""

@@ -19,8 +19,7 @@ from pydantic_core import to_jsonable_python
 from .._database import OptionalFunction, apart, run, transact
 from .._errors import WAITS_IN_TRANSACTION, UsageError
 from .._handler import must_await
-from .._message import Message, dump, encode, routing, validate
-from .._sets import in_stable_order
+from .._message import Message, dump, encode_for_saga, routing, validate
 from .._transaction import is_in_transaction
 from .._validated import Validated
 from ._arguments import EndStatus
@@ -76,8 +75,7 @@ def encode_state[S: BaseModel](saga: Saga[S], state: S) -> str:
         raise UsageError(f"the saga's state must be of the class {model.__name__}, not {type(state).__name__}")
     # Pydantic validates neither assignments nor model_copy
     decode_exactly(model, dump(state))
-    # its idempotency keys may depend on the text
-    return encode(in_stable_order(state), is_handled=saga._messages.is_state_read)
+    return encode_for_saga(state, is_handled=saga._messages.is_state_read)
 
 
 def decode_exactly[S: BaseModel](model: type[S], text: str) -> S:
@@ -145,7 +143,7 @@ class _Sagas[Tx, S: BaseModel]:
         return await self._service._call(tx, "start_checked_saga(%s, %s, %s, %s)", *args) == "true"
 
     async def _signal(self, tx: Tx, key: Key, signal: Message) -> bool:
-        text, kind, payload = _text_of(key), routing(type(signal)).type, encode(in_stable_order(signal))
+        text, kind, payload = _text_of(key), routing(type(signal)).type, encode_for_saga(signal)
         self._check_key(text, type(signal).__name__, payload)
         return await self._call(tx, "signal_saga(%s, %s, %s, %s, %s)", text, kind, payload) == "true"
 

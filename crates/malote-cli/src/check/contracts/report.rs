@@ -22,6 +22,8 @@ pub struct Report {
     pub notes: Vec<String>,
     /// The events of which some earlier version has no usable schema.
     pub unchecked_earlier: BTreeSet<String>,
+    /// The fields and saga versions that only waivers without versions excuse.
+    pub loosely_waived: BTreeSet<String>,
 }
 
 #[derive(Default, Serialize)]
@@ -64,6 +66,7 @@ impl Report {
             }
         }
         let warnings = Vec::from_iter(self.findings.iter().filter_map(|finding| unnamed_version(finding, waivers)));
+        self.loosely_waived.extend(warnings.iter().map(field_and_version));
         self.findings.extend(warnings);
         // an earlier version that fails like the current one adds nothing, unless only the current one is waived
         let is_failing =
@@ -106,6 +109,12 @@ impl Report {
     pub fn waiver_example(&self) -> Option<String> {
         let needs_judgement = |finding: &&Finding| finding.severity == Severity::Error && finding.needs_judgement();
         self.findings.iter().find(needs_judgement).map(waiver)
+    }
+
+    /// Stands beside the verdict, because such a waiver may have turned a real error into a pass.
+    pub fn waiver_warning(&self) -> Option<String> {
+        let lines = String::from_iter(self.loosely_waived.iter().map(|waived| format!("  {waived}\n")));
+        (!lines.is_empty()).then(|| format!("warning: the result depends on waivers that name no version:\n{lines}\n"))
     }
 
     fn text(&self) -> String {
@@ -154,6 +163,11 @@ fn unnamed_version(finding: &Finding, waivers: &[Waiver]) -> Option<Finding> {
         reason: None,
         ..finding.clone()
     })
+}
+
+fn field_and_version(finding: &Finding) -> String {
+    let saga = format!("{} version {}", finding.subject.event, finding.saga_version.unwrap_or_default());
+    if finding.field.is_empty() { saga } else { format!("`{}` in {saga}", finding.field) }
 }
 
 pub fn heading(Subject { event, consumer, producer, revision }: &Subject) -> String {

@@ -42,7 +42,7 @@ pub async fn check(
         };
         list.push(format!("[{}] {}\n{}", finding.problem, heading(&finding.subject), details(finding).join("\n")));
     }
-    report.hint = found.waiver_example();
+    report.hints = [found.waiver_example(), found.waiver_warning()].into_iter().flatten().collect();
 
     let (section, checked) = (&mut report.contracts, &found.checked);
     section.checked.push(count(checked.pairs, "producer-consumer pair"));

@@ -10,8 +10,8 @@ pub struct Report {
     pub contracts: Section,
     pub sagas: Section,
     pub stores: Section,
-    /// Follows the sections in the text.
-    pub hint: Option<String>,
+    /// They follow the sections in the text.
+    pub hints: Vec<String>,
 }
 
 /// An entry may have several lines.
@@ -68,7 +68,7 @@ impl Report {
         let [declarations, routing, contracts, sagas, stores] =
             ["declarations", "routing", "contracts", "sagas", "stores"]
                 .map(|name| Section { name, ..Section::default() });
-        Self { declarations, routing, contracts, sagas, stores, hint: None }
+        Self { declarations, routing, contracts, sagas, stores, hints: Vec::new() }
     }
 
     pub fn print(&self, as_json: bool) -> Result<Exit, CommandError> {
@@ -86,7 +86,7 @@ impl Report {
             return output::json(&report).map(|()| exit);
         }
         let mut text = String::from_iter(sections.map(Section::text)) + "\n";
-        text.extend(self.hint.as_deref().map(plain_lines));
+        text.extend(self.hints.iter().map(|hint| plain_lines(hint)));
         text += &match exit {
             Exit::Fine => "Passed.".to_owned(),
             Exit::Wrong => format!("Failed: {}.", count(errors as u64, "error")),

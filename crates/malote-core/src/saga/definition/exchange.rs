@@ -28,7 +28,7 @@ pub(crate) struct Asked<'a> {
     pub is_undone: bool,
     /// The other steps whose undos use its result, and were sent before this reply.
     pub missed_readers: &'a [String],
-    /// The other function steps whose replies in the same direction are still to come.
+    /// For a function, the other steps whose replies in the same direction are still to come.
     pub running: &'a [String],
 }
 

@@ -34,7 +34,10 @@ use crate::{
         protocol::functions::VOID_RESULT,
     },
 };
-use std::{collections::BTreeMap, sync::Arc};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
 
 /// The longest reason that is taken from a refusal, in characters.
 const MAX_REASON: usize = 500;
@@ -135,7 +138,9 @@ fn condition(request: &Request) -> Option<StateFn<bool>> {
 fn exchange(document: &Document, step: &Step, request: &Request, policy: Option<Policy>) -> Exchange<State> {
     let model = Arc::clone(&document.model);
     let each = step.each.clone();
-    let may_overwrite_updates = step.is_function() && model.is_concurrent(step);
+    let may_overwrite_updates = model.is_checked_for_conflicts(step, request);
+    let results = model.stage_of(step).iter().filter(|it| it.is_function()).flat_map(|it| it.request.done.0.keys());
+    let beside = results.map(|target| split_target(target).0.to_owned()).collect();
     let conflicts = Conflicts::of(&model, step, request);
     let renamings = model.replies(request).iter().map(|(kind, _)| document.renamings(step, kind)).collect();
     let evaluator = Arc::new(Evaluator {
@@ -144,6 +149,7 @@ fn exchange(document: &Document, step: &Step, request: &Request, policy: Option<
         each,
         is_function: step.is_function(),
         may_overwrite_updates,
+        beside,
         conflicts,
         renamings,
     });
@@ -174,8 +180,10 @@ struct Evaluator {
     request: Request,
     each: Option<Each>,
     is_function: bool,
-    /// Whether it is a function that runs beside others, whose updates it could overwrite.
+    /// Whether its reply could overwrite the update of a step beside it, and is checked for that.
     may_overwrite_updates: bool,
+    /// The fields that the functions of its stage set.
+    beside: BTreeSet<String>,
     conflicts: Conflicts,
     /// Those of its success, and those of its refusal.
     renamings: Vec<Vec<Renaming>>,
@@ -203,7 +211,8 @@ impl Evaluator {
 
     fn check_names(&self, answer: Answered, scope: Scope<'_>) -> Result<(), String> {
         let renamings = self.renamings.get(usize::from(answer == Answered::Refused));
-        renamings.into_iter().flatten().try_for_each(|renaming| renaming.check(scope, self.model.version))
+        let check = |renaming: &Renaming| renaming.check(scope, self.model.version, !self.is_function);
+        renamings.into_iter().flatten().try_for_each(check)
     }
 
     fn command(&self, event: &EventType, state: &State, asked: Asked<'_>) -> Result<Message, String> {
@@ -238,7 +247,7 @@ impl Evaluator {
             let part = self.part(&self.request.fields, state, asked)?;
             let scope = Scope { state, reply: None, part: part.as_deref(), part_name };
             let inputs = Inputs::new(&self.request.fields, sent, scope);
-            keep_concurrent_updates(&inputs, &mut values)?;
+            keep_concurrent_updates(&inputs, &mut values, |field| self.is_function || self.beside.contains(field))?;
             let is_called_for = self.request.when.as_ref().is_none_or(|when| when.holds(state) != Ok(false));
             self.conflicts.check(&inputs, is_called_for, &values, asked.running)?;
         }

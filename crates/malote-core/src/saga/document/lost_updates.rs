@@ -59,9 +59,14 @@ impl<'a> Inputs<'a> {
 
 /// Fails if one of `values` would lose an update, and removes those that only pass an outdated input through.
 ///
-/// `values` are the function's results, by the field of the state that each would set.
-pub(super) fn keep_concurrent_updates(inputs: &Inputs<'_>, values: &mut BTreeMap<&str, Json>) -> Result<(), String> {
-    for field in Vec::from_iter(values.keys().copied()) {
+/// `values` are the function's results, by the field of the state that each would set. The reply of a command to another service is
+/// judged too, but only for the fields that `is_shared` with a function.
+pub(super) fn keep_concurrent_updates(
+    inputs: &Inputs<'_>,
+    values: &mut BTreeMap<&str, Json>,
+    is_shared: impl Fn(&str) -> bool,
+) -> Result<(), String> {
+    for field in Vec::from_iter(values.keys().copied().filter(|field| is_shared(field))) {
         match judge(field, &values[field], inputs) {
             Write::Safe => {}
             Write::OutdatedCopy => {

@@ -154,6 +154,18 @@ impl Model {
         step.each.is_some() || groups.any(|stage| stage.0.iter().any(|other| other.name == step.name))
     }
 
+    /// The steps that run side by side with this one, including itself.
+    pub fn stage_of(&self, step: &Step) -> &[Step] {
+        self.find(&step.name).map_or(&[], |(stage, _)| &self.stages[stage].0)
+    }
+
+    /// Whether a reply is checked against what has changed since its request. Commands among themselves are not.
+    pub fn is_checked_for_conflicts(&self, step: &Step, request: &Request) -> bool {
+        let is_command = std::ptr::eq(request, &step.request) && request.command().is_some();
+        self.is_concurrent(step)
+            && (step.is_function() || (is_command && self.stage_of(step).iter().any(Step::is_function)))
+    }
+
     /// The updates of this stage and the later ones, including their compensations.
     pub fn updates_from(&self, stage: usize) -> impl Iterator<Item = &Mapping> {
         self.stages.iter().skip(stage).flat_map(|stage| &stage.0).flat_map(Step::requests).flat_map(Request::updates)

@@ -23,6 +23,8 @@ pub(super) struct Renaming {
     own: Vec<Name>,
     other: Vec<Name>,
     other_version: u32,
+    /// Whether the other version is the higher one.
+    is_later: bool,
 }
 
 /// A value that a version reads from a payload.
@@ -64,7 +66,9 @@ impl Document {
             return Vec::new();
         };
         let mut renamings = Vec::new();
-        for other in self.stored.iter().filter(|it| it.name() == self.name() && it.version() != self.version()) {
+        let others = self.stored.iter().filter(|it| it.name() == self.name() && it.version() != self.version());
+        let previous = others.clone().map(Self::version).filter(|version| *version < self.version()).max();
+        for other in others {
             // each one's functions have already answered for the other
             if step.is_function() && self.is_unguarded && other.is_unguarded {
                 continue;
@@ -73,6 +77,10 @@ impl Document {
             renaming.own.iter_mut().for_each(|name| name.is_used &= !self.waived.contains(&name.target));
             // a function may add a result that nothing reads
             renaming.other.retain(|name| (name.is_used || !step.is_function()) && !self.waived.contains(&name.target));
+            // No replica of a still earlier version is expected, so its unrelated fields must not stop healthy sagas.
+            if Some(other.version()) < previous {
+                renaming.other.retain(|name| renaming.own.iter().any(|own| own.target == name.target));
+            }
             renamings.push(renaming);
         }
         renamings
@@ -82,7 +90,7 @@ impl Document {
     pub fn renamed_in_signals(&self, today: &Self) -> Vec<(String, String)> {
         let mut warnings = Vec::new();
         for reader in self.readers().filter(|reader| !reader.step.1.is_function()) {
-            let Some(Renaming { own, other, other_version: version }) = reader.renaming(today) else { continue };
+            let Some(Renaming { own, other, other_version: version, .. }) = reader.renaming(today) else { continue };
             for former in own {
                 let warning = format!(
                     "they read `{former}` from the signal {}, and version {version} reads `{}`. While sagas or replicas of both \
@@ -119,6 +127,7 @@ impl<'d> Reader<'d> {
             own: self.names_missing_in(theirs),
             other: theirs.names_missing_in(self),
             other_version: other.version(),
+            is_later: other.version() > self.document.version(),
         };
         (!renaming.own.is_empty() && !renaming.other.is_empty()).then_some(renaming)
     }
@@ -164,17 +173,43 @@ impl Model {
 
 impl Renaming {
     /// Fails if the reply in `scope` lacks a value that is used, and has one under the other version's name instead.
-    pub fn check(&self, scope: Scope<'_>, version: u32) -> Result<(), String> {
-        let (absent, present): (Vec<_>, Vec<_>) = self.own.iter().partition(|name| name.values(scope).is_empty());
-        let Some(missing) = absent.iter().find(|name| name.is_used) else { return Ok(()) };
-        let given = self.other.iter().filter(|name| name.values(scope).iter().any(|value| name.is_given(value)));
-        // a payload that has a value under both names may leave out another optional field
-        let Some(other) = { given }.nth(present.len()) else { return Ok(()) };
+    pub fn check(&self, scope: Scope<'_>, version: u32, is_signal: bool) -> Result<(), String> {
+        let mut pairs = self.own.iter().flat_map(|own| self.other.iter().map(move |other| (own, other)));
+        let Some((own, other)) =
+            pairs.find(|(own, other)| self.may_pair(own, other) && self.is_lost(own, other, scope))
+        else {
+            return Ok(());
+        };
+        let repair = if is_signal { "send the value under both names" } else { "skip this step with the right result" };
         Err(format!(
-            "it has `{other}`, which version {} reads, but not `{missing}`, which this saga's version {version} reads; send both names. \
-             If the default is right, add a waiver for `{}` in version {version}",
-            self.other_version, missing.target
+            "it has `{other}`, which version {} reads, but not that value in `{own}`, which this saga's version {version} reads; \
+             {repair}. If the two are unrelated, add a waiver for `{}` in version {version}",
+            self.other_version, own.target
         ))
+    }
+
+    /// Two names with one target belong together. Any two of the rest may.
+    fn may_pair(&self, own: &Name, other: &Name) -> bool {
+        let has_partner =
+            self.own.iter().any(|it| it.target == other.target) || self.other.iter().any(|it| it.target == own.target);
+        own.is_used && (own.target == other.target || !has_partner)
+    }
+
+    fn is_lost(&self, own: &Name, other: &Name, scope: Scope<'_>) -> bool {
+        let (sent, has_one_target) = (own.values(scope), own.target == other.target);
+        // A class that has both names writes the default for the one that its caller has not set, so that is no value. But an
+        // earlier release does not know this version's name at all.
+        let is_from_own_release = !sent.is_empty() && !self.is_later && !has_one_target;
+        if is_from_own_release || sent.iter().any(|value| own.is_given(value)) {
+            return false;
+        }
+        let mut kept = Vec::from_iter(self.own.iter().flat_map(|name| name.values(scope)));
+        if sent.iter().all(Value::is_null) {
+            kept.push(own.present_value(scope));
+        }
+        // the default is a value too, if it would replace another
+        let is_value = |value: &Value| other.is_given(value) || (!value.is_null() && are_equal(value, &own.default));
+        other.values(scope).iter().any(|value| is_value(value) && !kept.iter().any(|kept| are_equal(kept, value)))
     }
 }
 
@@ -188,11 +223,20 @@ impl Name {
         values_at(&found.unwrap_or_default(), &self.within).into_iter().cloned().collect()
     }
 
-    /// A library may write the default `0.0` as `0`.
-    fn is_given(&self, value: &Value) -> bool {
-        let is_same_number = value.is_number() && value.as_f64() == self.default.as_f64();
-        !value.is_null() && *value != self.default && !is_same_number
+    /// What the target keeps if the payload has no value for it.
+    fn present_value(&self, scope: Scope<'_>) -> Value {
+        let stored = scope.state.get(&self.target).and_then(|text| serde_json::from_str(text.get()).ok());
+        stored.unwrap_or_else(|| self.default.clone())
     }
+
+    fn is_given(&self, value: &Value) -> bool {
+        !value.is_null() && !are_equal(value, &self.default)
+    }
+}
+
+/// A library may write `0.0` as `0`.
+fn are_equal(one: &Value, other: &Value) -> bool {
+    one == other || (one.is_number() && one.is_f64() != other.is_f64() && one.as_f64() == other.as_f64())
 }
 
 impl std::fmt::Display for Name {

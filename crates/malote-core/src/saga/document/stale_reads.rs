@@ -45,7 +45,7 @@ pub(super) enum Kind {
     IsOverwritten,
 }
 
-/// A step's own request, or one of its compensations. A wait or a command to another service counts too, as a writer.
+/// A step's own request, or one of its compensations. Beside a function, a command to another service counts too, and a wait as a writer.
 #[derive(Clone, Copy)]
 struct Function<'m> {
     step: &'m Step,
@@ -56,19 +56,18 @@ impl Conflicts {
     /// A step runs beside the other steps of its stage, and a compensation beside their compensations.
     pub fn of(model: &Model, step: &Step, request: &Request) -> Self {
         let own = Function { step, request };
-        if !model.is_concurrent(step) || !step.is_function() {
+        if !model.is_checked_for_conflicts(step, request) {
             return Self::default();
         }
-        let stage = model.find(&step.name).map_or(&[][..], |(stage, _)| &model.stages[stage].0);
         // the parts of a loop overlap if they defer their replies
-        let beside = stage.iter().filter(|other| other.name != step.name || step.is_loop());
+        let beside = model.stage_of(step).iter().filter(|other| other.name != step.name || step.is_loop());
         let requests = beside.flat_map(|step| step.requests().map(move |request| Function { step, request }));
         let others =
             Vec::from_iter(requests.filter(|it| it.is_undo() == own.is_undo() && !it.takes_whole_state(model)));
-        let functions = Vec::from_iter(others.iter().copied().filter(|other| other.step.is_function()));
+        let calls = Vec::from_iter(others.iter().copied().filter(|other| other.request.command().is_some()));
         let mut conflicts = Vec::new();
         if own.takes_whole_state(model) {
-            for other in functions {
+            for other in calls {
                 // if the other function reads the field, it notices the change itself
                 let blind = &(&other.changes() - &other.inputs()) & &own.changes();
                 conflicts.extend(own.conflicts(
@@ -80,10 +79,10 @@ impl Conflicts {
             }
             return Self(conflicts);
         }
-        for &other in &others {
+        for &other in others.iter().filter(|other| step.is_function() || other.step.is_function()) {
             let stale = &own.reads() & &other.changes();
-            if other.step.is_function() {
-                let read = successors(other, &functions).into_iter().flat_map(Function::reads).collect();
+            if other.request.command().is_some() {
+                let read = successors(other, &calls).into_iter().flat_map(Function::reads).collect();
                 conflicts.extend(own.conflicts(Kind::Circle, other, &stale, &(&own.changes() & &read)));
             }
             let writers = successors(other, &others).into_iter().filter(|it| it.is(other) || !it.is(own));
@@ -94,7 +93,7 @@ impl Conflicts {
     }
 
     /// Fails if a conflict has arisen. `values` are the function's results, by their targets. `is_called_for` is false if its step's
-    /// condition no longer holds. `running` names the functions beside it that have yet to reply.
+    /// condition no longer holds. `running` names the steps beside it that have yet to reply.
     pub fn check(
         &self,
         inputs: &Inputs<'_>,
@@ -131,7 +130,9 @@ impl Conflicts {
         let why = match kind {
             Kind::Circle => format!("`state.{read}` without seeing this one's `state.{changed}`"),
             Kind::Overwrites => {
-                format!("`state.{read}`, which this one has read, and sets `state.{changed}` too (step {other:?})")
+                format!(
+                    "`state.{read}`, which this one has read, and may have set `state.{changed}` too (step {other:?})"
+                )
             }
             Kind::IsOverwritten => {
                 format!(

@@ -105,7 +105,7 @@ impl<'a, S> Transition<'a, S> {
             return self.log_ignored(Some((at, direction)), IgnoredReason::NotAsked, &reply.kind);
         };
         let missed_readers = if direction == Direction::Do { self.missed_readers(at) } else { Vec::new() };
-        let running = self.functions_beside(at, direction);
+        let running = self.running_beside(at, direction);
         let asked =
             Asked { missed_readers: &missed_readers, running: &running, ..self.instance.legs[at].asked(direction) };
         match exchange.apply_reply(&mut self.instance.state, asked, &reply.kind, &reply.payload) {
@@ -132,12 +132,15 @@ impl<'a, S> Transition<'a, S> {
         }
     }
 
-    /// The other function steps that have been sent in this direction, and may still reply.
-    fn functions_beside(&self, at: LegIndex, direction: Direction) -> Vec<String> {
+    /// If this leg is a function's, the other steps that have been sent in this direction, and may still reply.
+    fn running_beside(&self, at: LegIndex, direction: Direction) -> Vec<String> {
+        if !self.is_function(at) {
+            return Vec::new();
+        }
         let legs = &self.instance.legs;
-        let is_unanswered = |leg: &Leg| leg.asking(direction).is_some_and(|it| it.asks > 0 && it.answer.is_none());
-        let others = (0..legs.len()).filter(|it| legs[*it].id.step != legs[at].id.step && is_unanswered(&legs[*it]));
-        others.filter(|other| self.is_function(*other)).map(|other| legs[other].id.step.clone()).collect()
+        let is_unanswered = |leg: &&Leg| leg.asking(direction).is_some_and(|it| it.asks > 0 && it.answer.is_none());
+        let others = legs.iter().filter(|leg| leg.id.step != legs[at].id.step).filter(is_unanswered);
+        others.map(|leg| leg.id.step.clone()).collect()
     }
 
     /// Records a definite answer and cancels its timer.

@@ -126,3 +126,26 @@ fn a_signal_or_a_command_beside_a_function_counts_as_a_writer() {
         run.assert_stuck("`state.flag`");
     }
 }
+
+#[test]
+fn a_command_conflicts_with_a_function_in_either_order_but_not_with_another_command() {
+    let pairs: [[Function; 2]; 2] = [
+        [("'n'", "'n'", "{'n':5}"), ("'n'", "'n'", "{'n':20}")],
+        [("'flag'", "'n'", "{'n':1}"), ("'n'", "'flag'", "{'flag':true}")],
+    ];
+    for pair in pairs {
+        for functions in [[true, false], [false, true], [false, false]] {
+            let steps = [0, 1].map(|at| {
+                let ((reads, changes, _), is_function) = (pair[at], functions[at]);
+                format!(
+                    "{{SEND,'name':'s{at}','stuck_on_failure':{is_function},'fields':[{reads}],'done':[{changes}]}}"
+                )
+            });
+            let mut run = Run::start(&document(&format!("{{'parallel':[{}]}}", steps.join(","))), "{'id':'k'}");
+            for (.., reply) in pair {
+                run.reply("did", reply);
+            }
+            assert_eq!(run.instance.status == Status::Stuck, functions.contains(&true), "{pair:?} {functions:?}");
+        }
+    }
+}

@@ -40,7 +40,9 @@ fn a_signal_with_only_the_name_of_an_earlier_or_a_later_version_is_invalid() {
             ("{'other':700}", true),
             ("{'own':700}", false),
             ("{'own':700,'other':700}", false),
-            ("{'own':null,'other':700}", false),
+            ("{'own':700,'other':0}", false),
+            ("{'own':null,'other':700}", true),
+            ("{'own':0,'other':700}", true),
             ("{'other':null}", false),
             ("{'other':0.0}", false),
             ("{'unknown':700}", false),
@@ -64,6 +66,45 @@ fn a_signal_may_leave_out_an_added_field_or_one_that_nothing_reads() {
     assert!(!is_invalid(&beside(parse(&new), old.clone()), "{'cents':7,'amount':7}"));
     new["steps"][2]["fields"] = json!(["id"]);
     assert!(!is_invalid(&beside(parse(&new), old), "{'cents':7}"));
+}
+
+/// The same as [`version`] for the wait, but the state's field is renamed too.
+fn with_field(number: u32, name: &str) -> Document {
+    let mut document = first();
+    (document["version"], document["defaults"]) = (number.into(), json!({name: 0}));
+    document["state"] = json!({"id": "string", name: "integer"});
+    document["steps"][1]["done"] = json!([format!("{name}?")]);
+    document["steps"][2]["fields"] = json!([name]);
+    parse(&document)
+}
+
+#[test]
+fn different_fields_of_the_state_are_paired_only_with_versions_that_may_send() {
+    // the saga's version, the other's, a payload, and whether it is invalid
+    for (own, other, payload, expected) in [
+        (1, 3, "{'other':7}", true),
+        (1, 3, "{'own':0,'other':7}", true),
+        (1, 3, "{'own':5,'other':7}", false),
+        (2, 1, "{'other':7}", true),
+        (2, 1, "{'own':null,'other':7}", false),
+    ] {
+        let document = beside(with_field(own, "own"), with_field(other, "other"));
+        assert_eq!(is_invalid(&document, payload), expected, "{own} {other}: {payload}");
+    }
+    let stored: Arc<[Document]> = [with_field(1, "other"), with_field(2, "own"), with_field(3, "own")].into();
+    assert!(!is_invalid(&stored[2].clone().with_other_versions(&stored), "{'other':7}"));
+}
+
+#[test]
+fn neither_an_unrelated_field_nor_a_zero_hides_a_renamed_value() {
+    let mut old = version(1, 1, "cents");
+    old["steps"][1]["done"]["coupon"] = "reply.coupon?".into();
+    let document = beside(parse(&old), parse(&version(2, 1, "amount")));
+    assert!(is_invalid(&document, "{'amount':7,'coupon':'c'}"));
+    let mut run = Run::start(&document, "{'id':'k','cents':900}");
+    run.reply("held", "{}");
+    run.feed(Input::signal(uuid::Uuid::nil(), "yes", json("{'amount':0}").into(), None));
+    run.assert_stuck("it has `reply.amount`");
 }
 
 #[test]
