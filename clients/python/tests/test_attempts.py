@@ -15,7 +15,7 @@ from psycopg_pool import AsyncConnectionPool, ConnectionPool
 from pydantic import BaseModel
 from shop import Placed, Tx
 
-from malote import AsyncService, Refuse, Reject, Saga, Service, asgi
+from malote import AsyncService, Pending, Refuse, Reject, Saga, Service, asgi
 from malote.psycopg import AsyncDatabase, Database
 from malote.testing import deliver
 
@@ -165,7 +165,7 @@ async def test_overdue_attempts_that_hold_all_capacity_are_reported(
 
 
 @pytest.mark.parametrize("is_async", [False, True])
-@pytest.mark.parametrize("outcome", ["success", "refusal", "old schema"])
+@pytest.mark.parametrize("outcome", ["success", "pending", "refusal", "old schema"])
 async def test_only_a_late_success_is_recorded(
     url: str, db: Tx, replace: Any, is_async: bool, outcome: str, caplog: pytest.LogCaptureFixture
 ) -> None:
@@ -174,18 +174,23 @@ async def test_only_a_late_success_is_recorded(
     def charge(bill: Bill, key: str) -> object:
         if outcome == "refusal":
             raise Refuse("declined")
-        return {"receipt": receipts.pop(0)}
+        receipt = receipts.pop(0)
+        return Pending(receipt) if outcome == "pending" and not receipts else {"receipt": receipt}
 
     record = "INSERT INTO orders VALUES (json_build_array($1, $2, $3::json, $4))"
     replace("reply_late", None if outcome == "old schema" else record)
+    replace("record_pending", record.replace("::json", ""))
     async with shop(url, is_async) as service:
         service.saga(billing(charge, changes=["receipt"]))
         sidecar = Sidecar(service, db)
         token = sidecar.token("bill.charge")
         for _ in range(2):
             assert (await sidecar.post("k", "bill.charge", malote_attempt=token)).status_code == 204
-    late = [token, "bill.charge.done", {"receipt": "private"}, "bill.replies"]
-    assert [json.loads(row) for (row,) in db.execute("SELECT id FROM orders")] == [late] * (outcome == "success")
+    late = {
+        "success": [[token, "bill.charge.done", {"receipt": "private"}, "bill.replies"]],
+        "pending": [[token, "private", "bill.charge.done", "bill.replies"]],
+    }
+    assert [json.loads(row) for (row,) in db.execute("SELECT id FROM orders")] == late.get(outcome, [])
     assert ("malote migrate" in caplog.text, "private" in caplog.text) == (outcome == "old schema", False)
 
 

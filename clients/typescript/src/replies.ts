@@ -88,23 +88,27 @@ export async function finishWithReplies<Tx extends object>({ transactions }: Ser
   await transactions.select(tx, "malote.finish_with_replies($1::text::json)", json);
 }
 
-/** Undefined unless the effect is done. */
-export async function lateReplyOf<Tx>(route: Route<Tx>, result: unknown): Promise<Reply | undefined> {
-  if (result instanceof Pending) return undefined;
-  const reply = await encodeReply(route, replyOf(route, result, undefined));
-  return reply.type === route.replies?.done.type ? reply : undefined;
+/** An SQL function, with its arguments after the token. */
+type LateCall = [name: string, ...values: (string | undefined)[]];
+
+/** Undefined unless the effect is done, or has deferred its reply. */
+export async function lateReplyOf<Tx>(route: Route<Tx>, result: unknown): Promise<LateCall | undefined> {
+  const done = route.replies?.done;
+  if (result instanceof Pending) return ["record_pending", result.reference, done?.type, done?.topic];
+  const { type, payload, topic } = await encodeReply(route, replyOf(route, result, undefined));
+  return type === done?.type ? ["reply_late", type, payload, topic] : undefined;
 }
 
-/** Records the success of an effect for which the sidecar no longer waits. */
+/** Records the success or the deferral of an effect for which the sidecar no longer waits. */
 export async function replyLate<Tx extends object>(
   { transactions, log }: Service<Tx>,
   { token, event }: Attempt,
-  { type, payload, topic }: Reply,
+  [name, ...values]: LateCall,
 ) {
-  const sql = "malote.reply_late($1::text, $2::text, $3::text, $4::text)";
+  const sql = `malote.${name}($1::text, $2::text, $3::text, $4::text)`;
   try {
     // It needs no share of the handlers, behind which it could time out.
-    await transactions.run(({ tx }) => transactions.select(tx, sql, token, type, payload, topic));
+    await transactions.run(({ tx }) => transactions.select(tx, sql, token, ...values));
   } catch (error) {
     if (sqlState(error) !== "42883") throw error;
     log(

@@ -117,14 +117,14 @@ async function replaceFunction(t: TestContext, name: string, body?: string) {
   const signature = "(text, text, text, text)";
   const sql = (text: string) => database.client.query(text);
   const exists = (await sql(`SELECT to_regprocedure('malote.${name}${signature}') AS found`)).rows[0].found;
-  if (exists) await sql(`ALTER FUNCTION malote.${name}${signature} RENAME TO replaced`);
+  if (exists) await sql(`ALTER FUNCTION malote.${name}${signature} RENAME TO replaced_${name}`);
   if (body)
     await sql(
       `CREATE FUNCTION malote.${name}${signature} RETURNS boolean LANGUAGE plpgsql AS $$ BEGIN ${body}; END $$`,
     );
   t.after(async () => {
     await sql(`DROP FUNCTION IF EXISTS malote.${name}${signature}`);
-    if (exists) await sql(`ALTER FUNCTION malote.replaced${signature} RENAME TO ${name}`);
+    if (exists) await sql(`ALTER FUNCTION malote.replaced_${name}${signature} RENAME TO ${name}`);
   });
 }
 
@@ -155,11 +155,8 @@ for (const [name, connect] of Object.entries(drivers)) {
 
   test(`${name}: only the late success of a function effect is recorded`, async (t) => {
     const { logged, answer } = await setUpSaga(t);
-    await replaceFunction(
-      t,
-      "reply_late",
-      "INSERT INTO entry (id, trace) VALUES ('late', concat_ws(' ', $2, $3, $4)); RETURN true",
-    );
+    const record = "INSERT INTO entry (id, trace) VALUES ('late', concat_ws(' ', $2, $3, $4)); RETURN true";
+    for (const sqlFunction of ["reply_late", "record_pending"]) await replaceFunction(t, sqlFunction, record);
     const late = {
       charge: [{ cents: 7 }, new Refuse("no"), new Pending("p"), { cents: "7" }],
       "charge.undo": [undefined, new Response(null, { status: 500 })],
@@ -172,6 +169,7 @@ for (const [name, connect] of Object.entries(drivers)) {
     assert.deepEqual(rows.map(({ trace }) => String(trace)).sort(), [
       'order.charge.done {"cents":7} order.replies',
       "order.charge.undo.done {} order.replies",
+      "p order.charge.done order.replies",
     ]);
     assert.deepEqual(logged, []);
   });

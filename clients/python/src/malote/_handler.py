@@ -33,6 +33,7 @@ if TYPE_CHECKING:
 _REPLY_AND_FINISH = """SELECT CASE WHEN malote.reply(%s::text, %s::text, NULL::text, %s::text) IS NOT NULL
     THEN malote.finish_handler()::text END"""
 _FINISH_WITH_REPLIES = "SELECT malote.finish_with_replies(%s::text::json)::text"
+_RECORD_PENDING = "SELECT malote.record_pending(%s::text, %s::text, %s::text, %s::text)::text"
 _REPLY_LATE = "SELECT malote.reply_late(%s::text, %s::text, %s::text, %s::text)::text"
 
 logger = logging.getLogger("malote")
@@ -227,8 +228,12 @@ class Handler:
         if not is_admitted and may_reply_late:
             arguments, before, validated = inputs[0]
             reply = self._as_reply(results[0], before, arguments, validated)
-            if type(reply) is routing(self.model).done:
-                await _reply_late(database, first, reply, self._encode(reply, before, validated))
+            done = routing(self.replies[0])
+            if isinstance(reply, Pending):
+                await _reply_late(database, first, _RECORD_PENDING, reply.reference, done.type, done.topic)
+            elif type(reply) is self.replies[0]:
+                payload = self._encode(reply, before, validated)
+                await _reply_late(database, first, _REPLY_LATE, done.type, payload, done.topic)
         return is_admitted
 
     def _read(self, event: Incoming) -> _Input:
@@ -303,12 +308,11 @@ async def _as_member[Tx, T](database: AsyncAdapter[Tx], tx: Tx, call: Awaitable[
     return result
 
 
-async def _reply_late[Tx](database: AsyncAdapter[Tx], event: Incoming, reply: Message, payload: str) -> None:
-    """Records a success for which the sidecar no longer waits."""
-    route = routing(type(reply))
+async def _reply_late[Tx](database: AsyncAdapter[Tx], event: Incoming, sql: str, *arguments: str | None) -> None:
+    """Records a success or a deferral for which the sidecar no longer waits."""
 
     async def work(tx: Tx) -> bool:
-        await database.query(tx, _REPLY_LATE, event.token, route.type, payload, route.topic)
+        await database.query(tx, sql, event.token, *arguments)
         return True
 
     try:

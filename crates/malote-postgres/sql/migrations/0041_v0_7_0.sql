@@ -116,6 +116,30 @@ BEGIN
 END
 $$;
 
+-- The fields of an effect's token that is no longer admitted. It takes the operation's lock. `caller` is the function that an error names.
+CREATE OR REPLACE FUNCTION malote.lock_late_attempt(token text, caller text) RETURNS jsonb
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    body constant text := split_part(token, '.', 2);
+    attempt jsonb;
+BEGIN
+    -- as in admit
+    PERFORM FROM malote.token_key k
+     WHERE malote.token_signature(k.secret, convert_to(body, 'UTF8')) = split_part(token, '.', 1);
+    IF NOT FOUND THEN
+        RAISE invalid_parameter_value USING MESSAGE = caller || '(): the token is not from a sidecar of this database',
+            HINT = 'The application and the sidecar''s --store must use the same database and schema.';
+    END IF;
+    attempt := convert_from(decode(body, 'base64'), 'UTF8');
+    IF attempt ->> 'operation' IS NULL THEN
+        RAISE object_not_in_prerequisite_state USING MESSAGE = caller || '(): the token is not that of a saga''s command';
+    END IF;
+    PERFORM pg_advisory_xact_lock(
+        hashtextextended('malote operation malote. ' || (attempt ->> 'consumer') || ' ' || (attempt ->> 'operation'), 0));
+    RETURN attempt;
+END
+$$;
+
 -- From current/store/internal/declarations.sql.
 -- The topic to publish on: the given one, else the declared one, else the type.
 -- SECURITY DEFINER, so that a writer needs no privileges beyond the outbox.
@@ -2235,7 +2259,6 @@ $do$;
 CREATE OR REPLACE FUNCTION malote.reply_late(token text, type text, payload text, topic text DEFAULT NULL) RETURNS boolean
 LANGUAGE plpgsql VOLATILE SET plan_cache_mode = force_custom_plan SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-    body constant text := split_part(token, '.', 2);
     own_admission constant text := coalesce(current_setting('malote_admission.current', true), '');
     attempt jsonb;
     service text;
@@ -2246,22 +2269,10 @@ BEGIN
     IF num_nulls(token, type, payload) > 0 THEN
         RAISE null_value_not_allowed USING MESSAGE = 'reply_late() needs a token, a type and a payload';
     END IF;
-    -- as in admit
-    PERFORM FROM malote.token_key k
-     WHERE malote.token_signature(k.secret, convert_to(body, 'UTF8')) = split_part(token, '.', 1);
-    IF NOT FOUND THEN
-        RAISE invalid_parameter_value USING MESSAGE = 'reply_late(): the token is not from a sidecar of this database',
-            HINT = 'The application and the sidecar''s --store must use the same database and schema.';
-    END IF;
-    attempt := convert_from(decode(body, 'base64'), 'UTF8');
+    attempt := malote.lock_late_attempt(token, 'reply_late');
     service := attempt ->> 'consumer';
     operation_id := attempt ->> 'operation';
-    IF operation_id IS NULL THEN
-        RAISE object_not_in_prerequisite_state USING MESSAGE = 'reply_late(): the token is not that of a saga''s command';
-    END IF;
-
     destination := malote.declared_topic(type, topic);
-    PERFORM pg_advisory_xact_lock(hashtextextended('malote operation malote. ' || service || ' ' || operation_id, 0));
     INSERT INTO malote.operation (consumer, id, type, topic, key, content_type, payload, fingerprint)
     VALUES (service, operation_id, $2, destination, attempt ->> 'key', 'application/json', convert_to($3, 'UTF8'), attempt ->> 'fingerprint')
     ON CONFLICT DO NOTHING;
@@ -2279,6 +2290,43 @@ BEGIN
         'id_seed', gen_random_uuid(), 'id_millis', floor(extract(epoch FROM malote.clock()) * 1000))::text, true);
     PERFORM malote.publish_bytes(type, convert_to(payload, 'UTF8'), attempt ->> 'key', destination,
         ((attempt -> 'address') || CASE WHEN is_stored THEN '{}' ELSE '{"malotesagalate": "true"}' END::jsonb)::json);
+    PERFORM set_config('malote_admission.current', own_admission, true);
+    RETURN true;
+END
+$$;
+
+-- The same for an effect that has deferred its reply. `type` and `topic` are those of its success. Returns false if the operation has a
+-- reference or that success already.
+--
+-- An unanswered operation becomes pending. If it was refused or compensated, the provider has accepted work that nothing will undo. A
+-- success without a result then makes the coordinator report that, and send_reply() answers `compensated` after a compensation.
+CREATE OR REPLACE FUNCTION malote.record_pending(token text, reference text, type text, topic text DEFAULT NULL) RETURNS boolean
+LANGUAGE plpgsql VOLATILE SET plan_cache_mode = force_custom_plan SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    own_admission constant text := coalesce(current_setting('malote_admission.current', true), '');
+    attempt jsonb;
+    stored malote.operation;
+BEGIN
+    IF num_nulls(token, reference, type) > 0 THEN
+        RAISE null_value_not_allowed USING MESSAGE = 'record_pending() needs a token, a reference and a type';
+    END IF;
+    attempt := malote.lock_late_attempt(token, 'record_pending');
+    SELECT * INTO stored FROM malote.operation o WHERE o.consumer = attempt ->> 'consumer' AND o.id = attempt ->> 'operation';
+    IF stored.reference IS NOT NULL OR stored.type = $3 THEN
+        RETURN false;
+    END IF;
+
+    -- the IDs must differ from those of another attempt's messages
+    PERFORM set_config('malote_admission.current', ((attempt - 'follows') || jsonb_build_object(
+        'id_seed', gen_random_uuid(), 'id_millis', floor(extract(epoch FROM malote.clock()) * 1000)))::text, true);
+    IF stored.id IS NOT NULL THEN
+        PERFORM malote.publish_bytes($3, '{}', attempt ->> 'key', malote.declared_topic($3, $4),
+            ((attempt -> 'address') || '{"malotesagalate": "true", "malotesagaundone": "true"}')::json);
+    END IF;
+    IF stored.type IS NULL THEN
+        PERFORM malote.reply_later($2);
+        UPDATE malote.operation o SET compensated = true, at = malote.clock() WHERE o.consumer = stored.consumer AND o.id = stored.id;
+    END IF;
     PERFORM set_config('malote_admission.current', own_admission, true);
     RETURN true;
 END

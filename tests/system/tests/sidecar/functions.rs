@@ -136,6 +136,29 @@ async fn a_refusal_waits_for_an_unanswered_attempt_whose_success_is_recorded() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_late_deferral_is_stored_and_is_an_orphaned_effect_after_the_compensation() {
+    let Some(mut scene) = Scene::with_saga(&booking(1)).await else { return };
+    for (n, is_cancelled, outcome) in [(1, false, "sent"), (2, true, "compensated")] {
+        scene.start_job(n).await;
+        let step = scene.next().await;
+        let record = format!("record_pending('{}', 'room {n}', 'book.done')", step.header("malote-attempt"));
+        step.answer(500, &[("malote-reject", "too slow")]);
+        scene.until_saga("status = 'stuck'").await;
+        if is_cancelled {
+            assert!(scene.ask(&format!("cancel_saga('app', 'job', '{n}')")).await);
+            let undo = scene.next().await;
+            scene.reply_with(undo, "book.undo.done", "{}").await;
+            scene.until_saga("status = 'compensated'").await;
+        }
+        assert_eq!([scene.ask(&record).await, scene.ask(&record).await], [true, false]);
+        let reply = format!(r#"SELECT malote.send_reply('app', 'room {n}', 'book.done', '{{"hold": 7}}')"#);
+        assert_eq!(scene.until_rows(&reply, 1).await, [outcome]);
+        scene.until_rows("SELECT status FROM malote.saga WHERE status = 'stuck'", 0).await;
+        scene.until_rows("SELECT kind FROM malote.incident WHERE kind = 'orphaned-effect'", is_cancelled.into()).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_refusal_waits_for_an_attempt_that_a_shutdown_has_cut_off() {
     let Some(mut scene) = Scene::with_saga(&booking(1)).await else { return };
     scene.start_job(1).await;

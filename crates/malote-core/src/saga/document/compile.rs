@@ -138,8 +138,9 @@ fn condition(request: &Request) -> Option<StateFn<bool>> {
 fn exchange(document: &Document, step: &Step, request: &Request, policy: Option<Policy>) -> Exchange<State> {
     let model = Arc::clone(&document.model);
     let each = step.each.clone();
-    let may_overwrite_updates = model.is_checked_for_conflicts(step, request);
-    let results = model.stage_of(step).iter().filter(|it| it.is_function()).flat_map(|it| it.request.done.0.keys());
+    let may_overwrite_updates = model.is_checked_for_conflicts(step);
+    let others = model.stage_of(step).iter().filter(|other| !other.is_command());
+    let results = others.flat_map(Step::requests).flat_map(Request::updates).flat_map(|update| update.0.keys());
     let beside = results.map(|target| split_target(target).0.to_owned()).collect();
     let conflicts = Conflicts::of(&model, step, request);
     let renamings = model.replies(request).iter().map(|(kind, _)| document.renamings(step, kind)).collect();
@@ -182,7 +183,7 @@ struct Evaluator {
     is_function: bool,
     /// Whether its reply could overwrite the update of a step beside it, and is checked for that.
     may_overwrite_updates: bool,
-    /// The fields that the functions of its stage set.
+    /// The fields that the functions and waits of its stage set.
     beside: BTreeSet<String>,
     conflicts: Conflicts,
     /// Those of its success, and those of its refusal.

@@ -60,7 +60,7 @@ impl<'a> Inputs<'a> {
 /// Fails if one of `values` would lose an update, and removes those that only pass an outdated input through.
 ///
 /// `values` are the function's results, by the field of the state that each would set. The reply of a command to another service is
-/// judged too, but only for the fields that `is_shared` with a function.
+/// judged too, but only for the fields that `is_shared` with a function or a wait.
 pub(super) fn keep_concurrent_updates(
     inputs: &Inputs<'_>,
     values: &mut BTreeMap<&str, Json>,

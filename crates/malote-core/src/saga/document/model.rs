@@ -159,11 +159,10 @@ impl Model {
         self.find(&step.name).map_or(&[], |(stage, _)| &self.stages[stage].0)
     }
 
-    /// Whether a reply is checked against what has changed since its request. Commands among themselves are not.
-    pub fn is_checked_for_conflicts(&self, step: &Step, request: &Request) -> bool {
-        let is_command = std::ptr::eq(request, &step.request) && request.command().is_some();
-        self.is_concurrent(step)
-            && (step.is_function() || (is_command && self.stage_of(step).iter().any(Step::is_function)))
+    /// Whether a step's replies are checked against what has changed since its request. Commands among themselves are not.
+    pub fn is_checked_for_conflicts(&self, step: &Step) -> bool {
+        let is_beside_other_kind = step.is_command() && !self.stage_of(step).iter().all(Step::is_command);
+        self.is_concurrent(step) && (step.is_function() || is_beside_other_kind)
     }
 
     /// The updates of this stage and the later ones, including their compensations.
@@ -227,6 +226,11 @@ impl Step {
     /// failure is a bug, so the saga becomes stuck instead of compensating.
     pub fn is_function(&self) -> bool {
         self.stuck_on_failure
+    }
+
+    /// Whether it sends a command to another service.
+    pub fn is_command(&self) -> bool {
+        !self.is_function() && self.request.command().is_some()
     }
 
     /// Whether its parts run one after another.

@@ -56,7 +56,7 @@ impl Conflicts {
     /// A step runs beside the other steps of its stage, and a compensation beside their compensations.
     pub fn of(model: &Model, step: &Step, request: &Request) -> Self {
         let own = Function { step, request };
-        if !model.is_checked_for_conflicts(step, request) {
+        if !model.is_checked_for_conflicts(step) {
             return Self::default();
         }
         // the parts of a loop overlap if they defer their replies
@@ -79,7 +79,7 @@ impl Conflicts {
             }
             return Self(conflicts);
         }
-        for &other in others.iter().filter(|other| step.is_function() || other.step.is_function()) {
+        for &other in others.iter().filter(|other| step.is_function() || !other.step.is_command()) {
             let stale = &own.reads() & &other.changes();
             if other.request.command().is_some() {
                 let read = successors(other, &calls).into_iter().flat_map(Function::reads).collect();

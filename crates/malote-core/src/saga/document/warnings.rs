@@ -29,20 +29,26 @@ impl Document {
     }
 }
 
-/// Warns of fields that a function and another step change at once. `steps` run side by side.
+/// Warns of fields that several steps, or their undos, change at once. `steps` run side by side.
 fn shared_fields(steps: &[Step]) -> Vec<String> {
-    let mut writers = BTreeMap::<&str, Vec<String>>::new();
+    let mut writers = BTreeMap::<(bool, &str), Vec<&Step>>::new();
     for step in steps {
-        for target in step.request.done.0.keys() {
-            writers.entry(split_target(target).0).or_default().push(format!("{:?}", step.name));
-        }
+        let requests = [(false, &step.request)].into_iter().chain(step.undo.iter().map(|undo| (true, undo)));
+        let fields =
+            requests.flat_map(|(is_undo, request)| request.done.0.keys().map(move |it| (is_undo, split_target(it).0)));
+        BTreeSet::from_iter(fields).into_iter().for_each(|field| writers.entry(field).or_default().push(step));
     }
-    writers.retain(|field, names| names.len() > 1 && steps.iter().any(|step| step.is_function() && step.writes(field)));
-    let describe = |(field, names): (&str, Vec<String>)| {
+    // neither commands nor waits are checked among themselves
+    writers.retain(|_, steps| {
+        let is_mixed = steps.iter().any(|step| step.is_command() != steps[0].is_command());
+        steps.len() > 1 && (is_mixed || steps.iter().any(|step| step.is_function()))
+    });
+    let describe = |((is_undo, field), steps): ((bool, &str), Vec<&Step>)| {
         format!(
-            "the parallel steps {} all change `state.{field}`, so one can overwrite another or make the saga stuck; \
+            "{}the parallel steps {} all change `state.{field}`, so one can overwrite another or make the saga stuck; \
              give each its own field, or run them in order",
-            names.join(", ")
+            if is_undo { "the undos of " } else { "" },
+            Vec::from_iter(steps.iter().map(|step| format!("{:?}", step.name))).join(", ")
         )
     };
     writers.into_iter().map(describe).collect()

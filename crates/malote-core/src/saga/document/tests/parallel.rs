@@ -149,3 +149,30 @@ fn a_command_conflicts_with_a_function_in_either_order_but_not_with_another_comm
         }
     }
 }
+
+#[test]
+fn a_commands_reply_does_not_overwrite_a_signals_value() {
+    let steps = "{'parallel':[{'wait':'yes','within':'1d','done':['n']},{SEND,'fields':['n'],'done':['n']}]}";
+    assert!(document(steps).warnings().concat().contains("all change `state.n`"));
+    let mut run = Run::start(&document(steps), "{'id':'k','n':100}");
+    run.feed(Input::signal(uuid::Uuid::nil(), "yes", json("{'n':50}").into(), None));
+    run.reply("did", "{'n':120}");
+    run.assert_stuck("`state.n`");
+}
+
+#[test]
+fn a_commands_compensation_conflicts_with_a_functions_undo_in_either_order() {
+    for functions in [[true, false], [false, true], [false, false]] {
+        let undo = "'undo':[{'send':'undo','fields':['n'],'done':['n']}]";
+        let [a, b] =
+            [0, 1].map(|at| format!("{{'send':'do','name':'s{at}','stuck_on_failure':{},{undo}}}", functions[at]));
+        let document = document(&format!("{{'parallel':[{a},{b}]}},{{'send':'do','pivot':true}}"));
+        let mut run = Run::start(&document, "{'id':'k'}");
+        for (kind, n) in [("did", 0), ("did", 0), ("no", 0), ("undone", 60), ("undone", 40)] {
+            run.reply(kind, &format!("{{'n':{n}}}"));
+        }
+        let is_checked = functions.contains(&true);
+        assert_eq!(run.instance.status == Status::Stuck, is_checked, "{functions:?}");
+        assert_eq!(document.warnings().concat().contains("the undos of the parallel steps"), is_checked);
+    }
+}

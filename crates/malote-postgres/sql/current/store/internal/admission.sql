@@ -64,3 +64,27 @@ BEGIN
     RETURN set_config('malote_admission.current', json_build_object('batch', cardinality(fields))::text, true);
 END
 $$;
+
+-- The fields of an effect's token that is no longer admitted. It takes the operation's lock. `caller` is the function that an error names.
+CREATE OR REPLACE FUNCTION malote.lock_late_attempt(token text, caller text) RETURNS jsonb
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    body constant text := split_part(token, '.', 2);
+    attempt jsonb;
+BEGIN
+    -- as in admit
+    PERFORM FROM malote.token_key k
+     WHERE malote.token_signature(k.secret, convert_to(body, 'UTF8')) = split_part(token, '.', 1);
+    IF NOT FOUND THEN
+        RAISE invalid_parameter_value USING MESSAGE = caller || '(): the token is not from a sidecar of this database',
+            HINT = 'The application and the sidecar''s --store must use the same database and schema.';
+    END IF;
+    attempt := convert_from(decode(body, 'base64'), 'UTF8');
+    IF attempt ->> 'operation' IS NULL THEN
+        RAISE object_not_in_prerequisite_state USING MESSAGE = caller || '(): the token is not that of a saga''s command';
+    END IF;
+    PERFORM pg_advisory_xact_lock(
+        hashtextextended('malote operation malote. ' || (attempt ->> 'consumer') || ' ' || (attempt ->> 'operation'), 0));
+    RETURN attempt;
+END
+$$;

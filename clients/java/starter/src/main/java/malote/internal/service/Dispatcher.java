@@ -46,12 +46,10 @@ public final class Dispatcher {
       var work = handler.preparation().prepare(delivery);
       if (handler.kind() != Handler.Kind.SAGA_EFFECT) return attempt(delivery, handler, delivery.due(), work);
       var result = Transactions.callSagaEffect(work);
-      if (result instanceof Pending) return attempt(delivery, handler, Delivery.never(), () -> result);
-      // A success cannot be rolled back, so it is recorded however late it is.
-      var done = handler.message().replies().success(result);
-      if (attempt(delivery, handler, Delivery.never(), () -> done)) return true;
-      var late = new Call("malote.reply_late(?::text, ?::text, ?::text, ?::text)", delivery.token(), done.type(),
-          service.json().writeStable(done.payload()).text(), done.topic());
+      // A success or a deferral cannot be rolled back, so it is recorded however late it is.
+      var reply = result instanceof Pending ? result : handler.message().replies().success(result);
+      if (attempt(delivery, handler, Delivery.never(), () -> reply)) return true;
+      var late = lateCall(delivery.token(), handler.message().replies().done(), reply);
       capacity.run(Delivery.never(), () -> service.transactions().commit(late));
       return false;
     } catch (Exception error) {
@@ -59,6 +57,16 @@ public final class Dispatcher {
       if (refuse == null) throw error;
       return refuse(delivery, handler, refuse);
     }
+  }
+
+  private Call lateCall(String token, MessageType done, Object reply) {
+    var topic = Service.orNull(done.topic());
+    if (reply instanceof Pending(var reference)) {
+      return new Call("malote.record_pending(?::text, ?::text, ?::text, ?::text)", token, reference, done.type(),
+          topic);
+    }
+    return new Call("malote.reply_late(?::text, ?::text, ?::text, ?::text)", token, done.type(),
+        service.json().writeStable(((Reply) reply).payload()).text(), topic);
   }
 
   /** The admission has rolled back with the handler's writes, so the token is still valid. */
