@@ -170,7 +170,8 @@ async fn the_reply_of_a_renamed_step_is_accepted_under_both_names() {
             let declaration = json!({"sagas": [saga], "saga_options": {"order": {"renamed": {"collect": "pay"}}}});
             store.store_saga_documents("shop", &Document::parse_all(&declaration.to_string()).unwrap()).await.unwrap();
         }
-        let (mut owner, mut db) = (Session::of(&store).await, Session::of(&store).await);
+        let mut owner = Session::of(&store).await;
+        let mut db = Session::of(&store).await;
         let role = create_role(&store, Grants::APPLICATION).await;
         db.run(&format!("{DECLARE}; SELECT {}; SET ROLE {role}", token(0, false))).await;
         db.run(&defer(1)).await;

@@ -31,7 +31,8 @@ pub(super) fn missing(service: &ServiceSnapshot) -> Option<Finding> {
 /// The parked calls of an end function, if that is the type. The running release has the function, but not for their sagas' version.
 pub(super) fn withheld(service: &ServiceSnapshot, parked: &UnhandledType, seconds: f64) -> Option<Finding> {
     let saga = &service.outlines.iter().find(|outline| event_type(&outline.saga) == parked.kind)?.saga;
-    let (calls, oldest) = (at_least(parked.keys, "call"), age(seconds));
+    let calls = at_least(parked.keys, "call");
+    let oldest = age(seconds);
     let summary = format!(
         "the end function of the saga {saga} is waiting for another release in {calls}, the oldest for {oldest}"
     );

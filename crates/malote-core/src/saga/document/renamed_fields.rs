@@ -196,7 +196,8 @@ impl Renaming {
     }
 
     fn is_lost(&self, own: &Name, other: &Name, scope: Scope<'_>) -> bool {
-        let (sent, has_one_target) = (own.values(scope), own.target == other.target);
+        let sent = own.values(scope);
+        let has_one_target = own.target == other.target;
         // A class that has both names writes the default for the one that its caller has not set, so that is no value. But an
         // earlier release does not know this version's name at all.
         let is_from_own_release = !sent.is_empty() && !self.is_later && !has_one_target;
