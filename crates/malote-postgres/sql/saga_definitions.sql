@@ -15,8 +15,8 @@ SELECT DISTINCT ON (1, 2) * FROM unnest($1::text[], $2::int8[], $3::text[]) ORDE
 ON CONFLICT (definition, version) DO UPDATE SET outline = excluded.outline, seen_at = malote.clock()
 
 -- name: insert_saga_document
--- Stores version $2 of saga $1 with outline $3, service $4, key field $5 and document $6. Writes nothing if that version is
--- defined, unless $7 allows replacing it and none of its sagas has one of the statuses $8.
+-- Stores version $2 of saga $1 with outline $3, service $4, key field $5, document $6, unhashed defaults $9 and state digest $10. Writes
+-- nothing if that version is defined, unless $7 allows replacing it and none of its sagas has one of the statuses $8.
 -- `is_guarded` says that a sidecar checks whether another version's functions fit before it calls them for this version's sagas. It is NULL
 -- in a document from before release 0.6.0, whose sidecars did not check.
 WITH defined AS (
@@ -25,8 +25,11 @@ WITH defined AS (
      WHERE $7 AND NOT EXISTS (SELECT FROM malote.saga s WHERE NOT s.removed AND s.definition = $1 AND s.version = $2 AND s.status = ANY ($8))
     RETURNING definition, version
 )
-INSERT INTO malote.saga_document (definition, version, service, key, document, is_guarded) SELECT definition, version, $4, $5, $6, true FROM defined
-ON CONFLICT (definition, version) DO UPDATE SET service = excluded.service, key = excluded.key, document = excluded.document, is_guarded = true
+INSERT INTO malote.saga_document (definition, version, service, key, document, is_guarded, unhashed_defaults, state_digest)
+SELECT definition, version, $4, $5, $6, true, $9, $10 FROM defined
+ON CONFLICT (definition, version) DO UPDATE
+   SET service = excluded.service, key = excluded.key, document = excluded.document, is_guarded = true,
+       unhashed_defaults = excluded.unhashed_defaults, state_digest = excluded.state_digest
 
 -- name: list_saga_definitions
 -- Definitions that processes said they have code for.
@@ -34,10 +37,11 @@ SELECT outline FROM malote.saga_definition ORDER BY definition, version
 
 -- name: list_saga_documents
 -- The stored documents. The join omits those of test_saga(), which have no outline. `malote check` also runs this on the tables of 0.5.0,
--- which lack the last four columns. Through to_jsonb, a missing column reads as NULL.
+-- which lack the last six columns. Through to_jsonb, a missing column reads as NULL.
 SELECT definition, version, service, document, topics::text, to_jsonb(d) ->> 'is_guarded' IS NULL AS is_unguarded,
        coalesce(to_jsonb(d) ->> 'state_schema', 'null') AS state_schema, coalesce(to_jsonb(d) ->> 'real_undos', 'null') AS real_undos,
-       coalesce(to_jsonb(d) ->> 'renamed_replies', '{}') AS renamed_replies
+       coalesce(to_jsonb(d) ->> 'renamed_replies', '{}') AS renamed_replies, to_jsonb(d) ->> 'unhashed_defaults' IS NULL AS is_hashed_whole,
+       to_jsonb(d) ->> 'state_digest' AS state_digest
   FROM malote.saga_document d JOIN malote.saga_definition USING (definition, version) ORDER BY 1, 2
 
 -- name: list_saga_timer_types

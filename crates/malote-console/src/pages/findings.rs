@@ -16,6 +16,7 @@ use crate::operate::{
 };
 use malote_core::internal::diagnosis::{Finding, Kind, ServiceSnapshot, Severity, Snapshot, Subject};
 use maud::{Html, html};
+use std::collections::HashSet;
 
 /// How many overdue flows of a type are named.
 const SAMPLES: usize = 3;
@@ -28,6 +29,14 @@ pub(super) fn section(findings: &[Finding], snapshot: &Snapshot, summary: &Summa
         findings.iter().partition(|finding| finding.severity == Severity::Info);
     let verification = super::verify::brief(visit);
     findings.retain(|finding: &&Finding| finding.kind != Kind::MissingEvents || verification.card.is_none());
+    // each failing function has a finding, but the cards of the first one cover all that its service retries
+    let retries = summary.groups.iter().filter(|group| group.stands == FailureKind::Retried);
+    let grouped = HashSet::<&str>::from_iter(retries.map(|group| group.service.as_str()));
+    let mut shown = HashSet::new();
+    findings.retain(|finding| match (finding.kind, finding.service.as_deref()) {
+        (Kind::Parked, Some(service)) if grouped.contains(service) => shown.insert(service),
+        _ => true,
+    });
     html! {
         @if findings.is_empty() && verification.card.is_none() {
             section.calm {

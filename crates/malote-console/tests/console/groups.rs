@@ -86,6 +86,18 @@ async fn a_busy_key_hides_no_other_parked_key() {
 }
 
 #[tokio::test]
+async fn a_failing_function_repeats_no_card_of_the_overview() {
+    let shop = Shop::new().await;
+    add_parked(&shop, 2, "'k' || i", "transient", 1);
+    let sql = r#"UPDATE malote_parked SET type = 'trip.on-end' WHERE key = 'k1';
+        INSERT INTO malote_saga_definition (definition, version, outline, seen_at)
+        SELECT 'trip', 1, '{"saga": "trip", "version": 1, "steps": []}', now FROM malote_clock"#;
+    shop.file().execute_batch(sql).unwrap();
+    let (_, viewer) = browsers(&shop).await;
+    assert_eq!(viewer.get("/").await.text.matches("<strong>1 key<").count(), 2);
+}
+
+#[tokio::test]
 async fn a_figure_is_exact_or_marked_as_a_lower_bound() {
     let shop = Shop::new().await;
     let (_, viewer) = browsers(&shop).await;

@@ -369,7 +369,8 @@ catalogue! {
     DatabaseRestored = "database-restored", Critical,
         advice: "A planned switchover or move loses no commit if the new server had caught up, so just resolve the incident. \
                  Otherwise compare the calls that effects have made since then with the sagas, repeat lost signals and \
-                 cancellations, and then resolve it.",
+                 cancellations, and then resolve it. If a saga's version has changed since then, do that before you start a lost \
+                 saga again, because its idempotency keys may have changed too.",
         remedy: "See [function steps after a restore](../function-steps.md#after-a-restore).";
     /// A service skipped events while no process had their handler, and a process with that handler has returned.
     EventsSkipped = "events-skipped", Critical,

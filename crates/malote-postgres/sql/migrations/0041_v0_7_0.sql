@@ -40,7 +40,8 @@ CREATE TABLE malote.missed_type (
     PRIMARY KEY (consumer, topic, type)
 ) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
 ALTER TABLE malote.saga ADD COLUMN seeds_children boolean;
-ALTER TABLE malote.saga_document ADD COLUMN real_undos jsonb, ADD COLUMN renamed_replies jsonb;
+ALTER TABLE malote.saga_document ADD COLUMN real_undos jsonb, ADD COLUMN renamed_replies jsonb, ADD COLUMN unhashed_defaults text,
+    ADD COLUMN state_digest text;
 ALTER TABLE malote.saga_signal ADD COLUMN digest text, ADD COLUMN envelope uuid;
 DROP FUNCTION malote.claim_wait(malote.saga, text), malote.send_to_saga(text, malote.saga, json);
 
@@ -1117,6 +1118,24 @@ BEGIN
 END
 $$;
 
+-- The state without those fields of `defaults` that are null or have their values there, so that a version which adds a field keeps the
+-- state's hash.
+CREATE OR REPLACE FUNCTION malote.without_defaults(state text, defaults text) RETURNS text
+LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    fields jsonb;
+BEGIN
+    IF coalesce(defaults, '{}') = '{}' OR malote.has_huge_exponent(state) THEN
+        RETURN state;
+    END IF;
+    fields := malote.readable_json(state);
+    RETURN fields - ARRAY(SELECT d.key FROM jsonb_each(malote.readable_json(defaults)::jsonb) AS d
+                           WHERE fields -> d.key IN (d.value, 'null'));
+EXCEPTION WHEN data_exception OR program_limit_exceeded OR feature_not_supported THEN
+    RETURN state;
+END
+$$;
+
 -- The hashes of the initial state and of the cause, if there is one.
 -- Rust code computes its own hashes. They need not equal these, because a given saga is always started in SQL or always in Rust.
 CREATE OR REPLACE FUNCTION malote.origin_hashes(saga uuid, definition text, state text) RETURNS text
@@ -1296,13 +1315,14 @@ DECLARE
     instance malote.saga;
     key_field text;
     key json;
+    unhashed_defaults text;
     has_unique_keys boolean;
 BEGIN
     LOOP
         -- most documents need no parsing
-        SELECT d.definition, d.version, d.key,
+        SELECT d.definition, d.version, d.key, d.unhashed_defaults,
                CASE WHEN strpos(d.document, '"unique_keys"') > 0 THEN malote.readable_json(d.document) ->> 'unique_keys' = 'true' END
-          INTO instance.definition, instance.version, key_field, has_unique_keys FROM malote.saga_document d
+          INTO instance.definition, instance.version, key_field, unhashed_defaults, has_unique_keys FROM malote.saga_document d
          WHERE d.definition = $2 AND d.service = $1 AND d.version = coalesce($4, d.version) ORDER BY d.version DESC LIMIT 1;
         EXIT WHEN FOUND;
         -- No document is stored yet. `malote dev`, and a sidecar without a declaration file, fetch it from the application, which is
@@ -1336,7 +1356,8 @@ BEGIN
     END IF;
     instance.id := malote.saga_id(saga, instance.key);
     -- the *origin* tells this saga from one with the same ID that a restore has lost: two times, then one or two hashes
-    instance.origin := malote.new_origin(malote.origin_hashes(instance.id, instance.definition, state));
+    instance.origin := malote.new_origin(
+        malote.origin_hashes(instance.id, instance.definition, malote.without_defaults(state, unhashed_defaults)));
     IF has_unique_keys THEN
         -- The steps' idempotency keys are derived from the *seed*. It has the origin's last hash: that of the event or the parent's
         -- call that started the saga, or else of the state. So another order that reuses this business key gets other keys.
@@ -1430,12 +1451,17 @@ BEGIN
 END
 $$;
 
+-- Whether JSON may have a number such as 1e999, which jsonb would write out in full.
+CREATE OR REPLACE FUNCTION malote.has_huge_exponent(value text) RETURNS boolean
+LANGUAGE sql IMMUTABLE AS $$
+    SELECT value ~ '[,:[][[:space:]]*-?[0-9.]+[eE][-+]?[0-9]{3}'
+$$;
+
 -- JSON in a form in which spacing and the order of members do not count, for a hash. A text that jsonb refuses stays as it is.
 CREATE OR REPLACE FUNCTION malote.normal_json(value text) RETURNS text
 LANGUAGE plpgsql IMMUTABLE AS $$
 BEGIN
-    -- jsonb would write out a number such as 1e999 in full
-    IF value ~ '[,:[][[:space:]]*-?[0-9.]+[eE][-+]?[0-9]{3}' THEN
+    IF malote.has_huge_exponent(value) THEN
         RETURN value;
     END IF;
     RETURN malote.readable_json(value)::jsonb::text;

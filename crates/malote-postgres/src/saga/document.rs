@@ -7,7 +7,7 @@ use malote_core::{
     internal::{document::Document, formats::processes_before_0_7},
     saga::Status,
 };
-use sqlx::{FromRow, PgConnection, postgres::PgRow};
+use sqlx::{PgConnection, Row as _, postgres::PgRow};
 use std::{
     collections::{BTreeMap, BTreeSet},
     sync::Arc,
@@ -25,6 +25,8 @@ struct StoredDocument {
     state_schema: String,
     real_undos: String,
     renamed_replies: String,
+    is_hashed_whole: bool,
+    state_digest: Option<String>,
 }
 
 impl StoredDocument {
@@ -32,6 +34,7 @@ impl StoredDocument {
         let topics = serde_json::from_str(&self.topics).map_err(|error| error.to_string())?;
         let schema = serde_json::from_str(&self.state_schema).map_err(|error| error.to_string())?;
         let document = Document::parse(&self.text)?.with_default_topics(topics).with_state_schema(schema);
+        let document = document.with_stored_digest(self.state_digest.clone());
         let undos = serde_json::from_str(&self.real_undos).map_err(|error| error.to_string())?;
         let replies = serde_json::from_str(&self.renamed_replies).map_err(|error| error.to_string())?;
         Ok(document.with_real_undos(undos).with_renamed_replies(replies).stored_unguarded(self.is_unguarded))
@@ -184,6 +187,8 @@ impl Postgres {
         let insert = self.inner.sql.insert_saga_document.query().bind(name).bind(version).bind(outline);
         let insert = insert.bind(service).bind(document.key()).bind(text);
         let insert = insert.bind(replaces && stored.is_some()).bind(Status::names(false));
+        let hashed_whole = Vec::from_iter(versions.iter().filter(|it| it.is_hashed_whole).flat_map(|it| it.parse()));
+        let insert = insert.bind(document.unhashed_defaults(&hashed_whole)).bind(document.state_digest());
         if insert.execute(&mut *tx).await?.rows_affected() == 1 {
             self.save_real_undos(tx, document, document.real_undos()).await?;
             return self.save_state_schema(tx, document).await.map(Ok);
@@ -215,23 +220,22 @@ impl Postgres {
 }
 
 fn decode(rows: Vec<PgRow>) -> Result<Vec<StoredDocument>, sqlx::Error> {
-    let rows = rows.iter().map(<(String, i64, String, String, String, bool, String, String, String)>::from_row);
-    rows.map(|row| {
-        row.map(|(name, version, service, text, topics, is_unguarded, state_schema, real_undos, renamed_replies)| {
-            StoredDocument {
-                name,
-                version,
-                service,
-                text,
-                topics,
-                is_unguarded,
-                state_schema,
-                real_undos,
-                renamed_replies,
-            }
+    let decode = |row: &PgRow| {
+        Ok(StoredDocument {
+            name: row.try_get("definition")?,
+            version: row.try_get("version")?,
+            service: row.try_get("service")?,
+            text: row.try_get("document")?,
+            topics: row.try_get("topics")?,
+            is_unguarded: row.try_get("is_unguarded")?,
+            state_schema: row.try_get("state_schema")?,
+            real_undos: row.try_get("real_undos")?,
+            renamed_replies: row.try_get("renamed_replies")?,
+            is_hashed_whole: row.try_get("is_hashed_whole")?,
+            state_digest: row.try_get("state_digest")?,
         })
-    })
-    .collect()
+    };
+    rows.iter().map(decode).collect()
 }
 
 fn refusal(doing: String, why: String) -> StoreError {

@@ -212,6 +212,38 @@ async fn a_batch_of_steps_fails_if_one_starts_a_saga_and_any_saga_has_unique_key
 }
 
 #[tokio::test]
+async fn an_added_field_changes_the_seed_only_if_it_lacks_its_default() {
+    let version = |number: u32, fields: &str, defaults: &str| {
+        let text = format!(
+            r#"{{"saga": "purchase", "version": {number}, "key": "order", "unique_keys": true, "steps": [{{"sleep": "1s"}}],
+                "state": {{"order": "integer", "total": "integer" {fields}}}, "defaults": {{"total": 0 {defaults}}}}}"#
+        );
+        [Document::parse(&text).unwrap()]
+    };
+    for earlier_release in ["", "UPDATE malote.saga_document SET unhashed_defaults = NULL"] {
+        let Some(store) = open().await else { return };
+        let mut db = Session::of(&store).await;
+        store.store_saga_documents("shop", &version(1, "", "")).await.unwrap();
+        db.run(&format!("SELECT malote.key_space(); {earlier_release}")).await;
+        let second = version(2, r#", "note": "string?", "tags": "array""#, r#", "tags": ["a\u0000"]"#);
+        store.store_saga_documents("shop", &second).await.unwrap();
+        let mut seed = async |number: u32, fields: &str| {
+            let state = format!(r#"{{"order": 42, "total": 0 {fields}}}"#);
+            db.run(&format!("BEGIN; SELECT malote.start_saga('shop', 'purchase', '{state}', {number})")).await;
+            let seed = db.run("SELECT seed FROM malote.saga").await;
+            db.run("ROLLBACK").await;
+            seed
+        };
+        let first = seed(1, "").await;
+        assert_eq!(seed(2, r#", "note": null, "tags": ["a\u0000"]"#).await, first);
+        assert_eq!(seed(2, r#", "tags": null"#).await, first);
+        for other in [r#", "note": """#, r#", "tags": []"#, r#", "huge": 1e999999"#] {
+            assert_ne!(seed(2, other).await, first, "{other}");
+        }
+    }
+}
+
+#[tokio::test]
 async fn an_expired_wait_is_explained_unless_the_saga_waits_for_others() {
     const EXPLAIN: &str = "SELECT malote.explain_wait('shop', 'purchase', '42')";
     let Some(store) = open().await else { return };

@@ -80,6 +80,12 @@ async fn an_unsafe_instance_is_stuck_until_one_of_the_remedies() {
     scene.declare_release(&[order(2)], &[], "");
     let (code, text) = scene.operate(&format!("check --store {}", scene.url));
     assert!(code == 0 && text.contains("job version 1 is still started") && text.contains("`tax`"), "{text}");
+    assert!(!text.contains("other idempotency keys"), "{text}");
+    let mut unique = order(2);
+    unique["unique_keys"] = true.into();
+    scene.declare_release(&[unique], &[], "");
+    let (code, text) = scene.operate(&format!("check --store {}", scene.url));
+    assert!(code == 0 && text.contains("other idempotency keys than version 1"), "{text}");
     for n in 1..=3 {
         scene.start_job(n).await;
     }

@@ -97,6 +97,10 @@ impl Sagas {
         for (saga, number, instances) in &self.unfinished {
             needs.insert((saga, number), Need::Unfinished(*instances));
         }
+        for today in deployed.highest_versions() {
+            let needed = needs.keys().filter(|(saga, _)| *saga == today.name()).map(|(_, number)| **number).collect();
+            scanned.findings.extend(versions::changed_keys(today, &needed, declared, &stored, database));
+        }
         for ((saga, number), need) in needs {
             let mut version = Version { map, database, services: &self.services, saga, number: *number, need, scanned };
             match self.documents.iter().find(|(_, it)| (it.name(), it.version()) == (saga, *number)) {

@@ -16,6 +16,41 @@ pub(super) fn renamed_in_signals(document: &Document, declared: &[Document]) -> 
     today.into_iter().flat_map(|today| document.renamed_in_signals(today)).map(warning).collect()
 }
 
+/// Warns if a saga that a restore has lost would get other idempotency keys in `today` than it had. It may have had one of the
+/// `needed` versions, or the one that a deployment of `today` replaces.
+pub(super) fn changed_keys(
+    today: &Document,
+    needed: &BTreeSet<u32>,
+    declared: &[Document],
+    stored: &[Document],
+    database: &str,
+) -> Vec<Finding> {
+    let saga = today.name();
+    let versions = || stored.iter().filter(|it| it.name() == saga);
+    let latest = versions().map(Document::version).max();
+    // the keys of a child depend on its parent's initial state, and a document does not name its children
+    let hashes_state = declared.iter().chain(stored).any(Document::has_unique_keys);
+    let warning = |other: &Document| {
+        let changes = other.changes_of_keys(today, hashes_state);
+        let message = format!(
+            "{saga} version {} may give effects and child sagas other idempotency keys than version {} in {database}: {}. Running \
+             sagas keep theirs. But after a restore from an earlier backup, a lost saga could be charged twice, so take a \
+             backup after this deployment, and after `malote saga upgrade`",
+            today.version(),
+            other.version(),
+            changes.join(", ")
+        );
+        let finding = Finding::error("unfinished", Subject::new(saga, "", ""), message, String::new());
+        (!changes.is_empty()).then_some(Finding {
+            severity: Severity::Note,
+            saga_version: Some(other.version()),
+            ..finding
+        })
+    };
+    let replaced = versions().filter(|it| needed.contains(&it.version()) || Some(it.version()) == latest);
+    replaced.filter(|it| it.version() != today.version()).filter_map(warning).collect()
+}
+
 /// The messages continue a sentence that names the version. `stored` has all versions in its database.
 pub(super) fn check(document: &Document, deployed: &Deployed, stored: &[Document]) -> Vec<Finding> {
     let (saga, version) = (document.name(), document.version());

@@ -40,7 +40,7 @@ impl StepView {
     }
 }
 
-/// Those of a function that its saga still waits for.
+/// Those of a function that its saga still waits for, or is stuck at.
 #[derive(Serialize)]
 struct FailedAttempts {
     attempts: u32,
@@ -56,7 +56,7 @@ pub async fn add_failures(
     store: &dyn Inspect,
 ) -> Result<(), StoreError> {
     let requests = history.iter().map(|row| &row.entry).filter(|entry| entry.what == EntryKind::Asked);
-    for leg in saga.pending() {
+    for leg in saga.pending().chain(saga.open()).filter(|_| !saga.status.is_final()) {
         let Some(request) = requests.clone().rfind(|entry| entry.leg.as_ref() == Some(&leg.id)) else { continue };
         let Some(view) = steps.iter_mut().find(|view| view.step == leg.id.to_string()) else { continue };
         let function = view.command.as_ref().and_then(|command| SagaFunction::called_by(command, [outline]));
@@ -133,11 +133,11 @@ fn is_to_be_undone(saga: &Stored, leg: &Leg, step: Option<&StepOutline>) -> bool
 pub fn table(steps: &[StepView]) -> String {
     let rows = steps.iter().map(|step| {
         let state = match (&step.failure, Cell::new(Vec::from_iter(step.state.split(", ").map(label)).join(", "))) {
+            (_, state) if step.reason.is_some() => state.fg(Color::Red),
             (Some(_), _) => Cell::new("failing").fg(Color::Yellow),
-            (None, state) if step.reason.is_some() => state.fg(Color::Red),
             (None, state) => state,
         };
-        let reason = step.failure.as_ref().and_then(|failure| failure.error.clone()).or(step.reason.clone());
+        let error = step.failure.as_ref().and_then(|failure| failure.error.clone());
         let next = step.due.map(|due| match (due, step.due_at) {
             // it has fired, and whoever handles it comes next
             (_, None) if step.command.is_none() => "deadline reached".to_owned(),
@@ -153,7 +153,7 @@ pub fn table(steps: &[StepView]) -> String {
             output::optional(step.command.as_deref()),
             Cell::new(step.failure.as_ref().map_or(step.asked, |failure| failure.attempts)),
         ];
-        (cells, output::joined(reason.into_iter().chain(next), "; "))
+        (cells, output::joined(step.reason.clone().into_iter().chain(error).chain(next), "; "))
     });
     output::table_with_details(&["step", "kind", "state", "command", "attempts"], rows)
 }

@@ -3,6 +3,7 @@
 use super::Operator;
 use crate::{
     port::{Columns, FromRow, StoreError, Unreadable},
+    routing::SagaFunction,
     saga::{
         Direction, EntryKind, Leg, Loaded, LogRow, Outline, Status, StepOutline, StepState, Stored, id_for_key,
         machine::timers::SagaTimers, timer_id,
@@ -83,6 +84,9 @@ pub struct SagaWait {
     pub since: DateTime<Utc>,
     /// When its timer is due; `None` for the start, and once the timer has fired.
     pub until: Option<DateTime<Utc>>,
+    /// Whether it calls a function of the saga's own service.
+    #[serde(skip)]
+    pub is_function: bool,
 }
 
 impl SagaWait {
@@ -102,6 +106,7 @@ impl SagaWait {
         let has_waited = format!("has waited {waited} at \"{step}\"");
         let (activity, end) = match self.kind {
             WaitKind::Start => return format!("has waited {waited} for a coordinator to start it"),
+            WaitKind::Reply if self.is_function => (format!("{has_waited} for its function to succeed"), "deadline"),
             WaitKind::Reply => (format!("{has_waited} for a reply"), "deadline"),
             WaitKind::Retry => (has_waited, "next attempt"),
             WaitKind::Signal => (format!("{has_waited} for signal {}", self.signals.join(" or ")), "deadline"),
@@ -135,17 +140,33 @@ impl DetailsRow {
         let outline = outlines.iter().find(|of| of.saga == saga.definition && of.version == saga.version);
         let step_of = |leg: &Leg| outline?.steps.iter().find(|step| step.name == leg.id.step);
         let pending = saga.pending().filter(|_| !saga.status.is_final());
-        let mut waiting: Vec<_> = pending.map(|leg| self.wait(leg, step_of(leg), log, timers)).collect();
+        let is_function = |leg: &Leg| outline.into_iter().flat_map(SagaFunction::all).any(|it| it.step == leg.id.step);
+        let wait = |leg: &Leg| self.wait(leg, step_of(leg), is_function(leg), log, timers);
+        let mut waiting = Vec::from_iter(pending.map(wait));
         if saga.status == Status::Running && !saga.legs.iter().any(Leg::is_step) {
             let since = self.started_at;
-            waiting.push(SagaWait { kind: WaitKind::Start, step: None, signals: Vec::new(), since, until: None });
+            waiting.push(SagaWait {
+                kind: WaitKind::Start,
+                step: None,
+                signals: Vec::new(),
+                since,
+                until: None,
+                is_function: false,
+            });
         }
         let kept = saga.kept_signals().map(|(step, kind)| KeptSignal { step: step.into(), kind: kind.into() });
         let (key, idle_since) = (self.key.clone(), self.idle_since);
         SagaDetails { key, waiting, kept_signals: kept.collect(), advice: advice(saga), idle_since }
     }
 
-    fn wait(&self, leg: &Leg, step: Option<&StepOutline>, log: &[LogRow], timers: &[ScheduledRow]) -> SagaWait {
+    fn wait(
+        &self,
+        leg: &Leg,
+        step: Option<&StepOutline>,
+        is_function: bool,
+        log: &[LogRow],
+        timers: &[ScheduledRow],
+    ) -> SagaWait {
         let direction = leg.direction();
         let (kind, signals) = match (&leg.state, step) {
             (StepState::Resting | StepState::UndoResting { .. }, _) => (WaitKind::Retry, Vec::new()),
@@ -162,7 +183,7 @@ impl DetailsRow {
         let timer = timer.map(|name| timer_id(self.saga.id, name).to_string());
         let until = timers.iter().find(|row| Some(&row.id) == timer.as_ref()).map(|row| row.due_at);
         let since = began.map_or(self.started_at, |row| row.at);
-        SagaWait { kind, step: Some(leg.id.to_string()), signals, since, until }
+        SagaWait { kind, step: Some(leg.id.to_string()), signals, since, until, is_function }
     }
 }
 

@@ -30,7 +30,7 @@ pub(super) fn missing(service: &ServiceSnapshot) -> Option<Finding> {
 
 /// The parked calls of an end function, if that is the type. The running release has the function, but not for their sagas' version.
 pub(super) fn withheld(service: &ServiceSnapshot, parked: &UnhandledType, seconds: f64) -> Option<Finding> {
-    let saga = &service.outlines.iter().find(|outline| event_type(&outline.saga) == parked.kind)?.saga;
+    let saga = ended_by(service, &parked.kind)?;
     let calls = at_least(parked.keys, "call");
     let oldest = age(seconds);
     let summary = format!(
@@ -38,6 +38,11 @@ pub(super) fn withheld(service: &ServiceSnapshot, parked: &UnhandledType, second
     );
     let advice = "Start a release that has the version of those sagas. After an hour without one, the calls become dead letters.";
     Some(Finding::new(Kind::NoHandler, summary).advice(advice).command(&["parked", "--class", "unhandled"]))
+}
+
+/// The saga whose end function an event of this type calls.
+pub(super) fn ended_by<'s>(service: &'s ServiceSnapshot, kind: &str) -> Option<&'s str> {
+    service.outlines.iter().map(|outline| outline.saga.as_str()).find(|saga| event_type(saga) == kind)
 }
 
 fn event_type(saga: &str) -> String {

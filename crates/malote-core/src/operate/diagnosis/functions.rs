@@ -1,6 +1,6 @@
 //! Findings about a saga's own functions. Their calls are parked like any message, but an operator knows them as steps.
 
-use super::{ServiceSnapshot, at_least};
+use super::{ServiceSnapshot, at_least, end_functions};
 use crate::{
     failure::Class,
     finding::{Finding, Kind},
@@ -11,20 +11,30 @@ use crate::{
 
 /// The parked calls of one function, whose latest attempts have failed.
 pub(super) struct FailingFunction<'s> {
-    function: SagaFunction<'s>,
+    function: Function<'s>,
+    /// The type of the message that calls it.
+    kind: &'s str,
     pub waits: Vec<&'s ParkedWait>,
+}
+
+#[derive(Clone, Copy)]
+enum Function<'s> {
+    OfStep(SagaFunction<'s>),
+    /// The end function of this saga.
+    End(&'s str),
 }
 
 pub(super) fn failing(service: &ServiceSnapshot) -> Vec<FailingFunction<'_>> {
     let mut all = Vec::<FailingFunction<'_>>::new();
     for wait in service.waits.iter().filter(|wait| has_failed(wait)) {
-        let Some(function) = wait.kind.as_ref().and_then(|kind| SagaFunction::called_by(kind, &service.outlines))
-        else {
+        let Some(kind) = wait.kind.as_deref() else { continue };
+        let of_step = SagaFunction::called_by(kind, &service.outlines).map(Function::OfStep);
+        let Some(function) = of_step.or_else(|| end_functions::ended_by(service, kind).map(Function::End)) else {
             continue;
         };
-        match all.iter_mut().find(|known| known.waits[0].kind == wait.kind) {
+        match all.iter_mut().find(|known| known.kind == kind) {
             Some(known) => known.waits.push(wait),
-            None => all.push(FailingFunction { function, waits: vec![wait] }),
+            None => all.push(FailingFunction { function, kind, waits: vec![wait] }),
         }
     }
     all
@@ -41,15 +51,20 @@ impl FailingFunction<'_> {
     }
 
     pub fn finding(&self) -> Finding {
-        let SagaFunction { saga, step, types, .. } = self.function;
+        let (name, listing) = match self.function {
+            Function::OfStep(function @ SagaFunction { saga, step, .. }) => {
+                (function.to_string(), vec!["saga", "list", "--definition", saga, "--step", step])
+            }
+            Function::End(saga) => (format!("end function of the saga {saga}"), vec!["parked", "--type", self.kind]),
+        };
         let calls = at_least(self.calls(), "call");
         let oldest = age(self.waits.iter().map(|wait| wait.age.as_secs_f64()).fold(0.0, f64::max));
         let error = self.waits.iter().find_map(|wait| wait.error.as_deref()).unwrap_or("the error is unknown");
-        let summary = format!("the {} is failing in {calls}, the oldest for {oldest}: {error}", self.function);
+        let summary = format!("the {name} is failing in {calls}, the oldest for {oldest}: {error}");
         Finding::new(Kind::Parked, summary)
             .advice("Fix the cause. Retries are automatic; the second command skips their backoff.")
-            .command(&["saga", "list", "--definition", saga, "--step", step])
-            .command(&["retry", "--type", &types.command.name, "--reason", "TEXT"])
+            .command(&listing)
+            .command(&["retry", "--type", self.kind, "--reason", "TEXT"])
     }
 }
 
@@ -108,9 +123,14 @@ mod tests {
         let calls = [failed("trip.hotel", "transient", 5), failed("trip.hotel", "unknown", 9)];
         let function = "the function \"hotel\" of the saga trip is failing in 2 calls, the oldest for 9s: TypeError";
         let undo = "the undo of \"hotel\" in the saga trip is failing in 1 call, the oldest for 2m: TypeError";
+        let end = "the end function of the saga trip is failing in 1 call, the oldest for 3s: TypeError";
         let message = "1 message parked for a later attempt, the oldest for 3s";
         for (other, expected) in [
             (None, vec![(function, Severity::Warning)]),
+            (
+                Some(failed("trip.on-end", "transient", 3)),
+                vec![(function, Severity::Warning), (end, Severity::Warning)],
+            ),
             (Some(failed("paid", "transient", 3)), vec![(function, Severity::Warning), (message, Severity::Warning)]),
             (
                 Some(failed("trip.hotel.undo", "transient", 120)),

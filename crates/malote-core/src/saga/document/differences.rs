@@ -13,6 +13,8 @@
 //! - a function's result in an added field, or an optional one in a removed field
 //! - `unique_keys`, because a running saga must keep its idempotency keys
 //!
+//! What a change means for a saga that a restore has lost is in `idempotency_keys.rs`.
+//!
 //! `document` is the sagas' version, and `today` the highest one that the release has. After a rollback, that is the
 //! lower of the two. "They" in a warning are the sagas of `document`.
 

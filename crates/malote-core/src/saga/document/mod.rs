@@ -32,6 +32,7 @@ mod forecast;
 mod functions;
 mod hazard;
 mod hazards;
+mod idempotency_keys;
 mod interface;
 mod json;
 mod lost_updates;
@@ -93,6 +94,8 @@ pub struct Document {
     default_topics: BTreeMap<String, String>,
     options: Option<Options>,
     state_schema: Arc<serde_json::Value>,
+    /// The hash of that schema, if this document comes from a store.
+    stored_digest: Option<String>,
     members: Arc<Members>,
     real_undos: Option<Arc<BTreeSet<String>>>,
     /// Its undos that a higher version may answer with a real one.
@@ -153,6 +156,7 @@ impl Document {
             default_topics: BTreeMap::new(),
             options: None,
             state_schema: Arc::default(),
+            stored_digest: None,
             members: Arc::default(),
             real_undos: None,
             later_undos: Arc::default(),

@@ -526,6 +526,11 @@ CREATE TABLE malote.saga_document (
     real_undos jsonb,
     -- {"FORMER TYPE": "PRESENT TYPE"}: the replies of the steps that this version has renamed
     renamed_replies jsonb,
+    -- {"FIELD": VALUE}: what the hash of an initial state leaves out, besides these fields' nulls. NULL if a release before 0.7.0 has
+    -- stored it
+    unhashed_defaults text,
+    -- a hash of the state's schema, even if the state has no nested fields; NULL if unknown
+    state_digest text,
     PRIMARY KEY (definition, version)
 ) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
 

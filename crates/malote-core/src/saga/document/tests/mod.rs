@@ -1,4 +1,5 @@
 mod exemptions;
+mod idempotency_keys;
 mod loops;
 mod parallel;
 mod parsing;

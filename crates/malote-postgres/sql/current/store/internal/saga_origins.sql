@@ -25,6 +25,24 @@ BEGIN
 END
 $$;
 
+-- The state without those fields of `defaults` that are null or have their values there, so that a version which adds a field keeps the
+-- state's hash.
+CREATE OR REPLACE FUNCTION malote.without_defaults(state text, defaults text) RETURNS text
+LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    fields jsonb;
+BEGIN
+    IF coalesce(defaults, '{}') = '{}' OR malote.has_huge_exponent(state) THEN
+        RETURN state;
+    END IF;
+    fields := malote.readable_json(state);
+    RETURN fields - ARRAY(SELECT d.key FROM jsonb_each(malote.readable_json(defaults)::jsonb) AS d
+                           WHERE fields -> d.key IN (d.value, 'null'));
+EXCEPTION WHEN data_exception OR program_limit_exceeded OR feature_not_supported THEN
+    RETURN state;
+END
+$$;
+
 -- The hashes of the initial state and of the cause, if there is one.
 -- Rust code computes its own hashes. They need not equal these, because a given saga is always started in SQL or always in Rust.
 CREATE OR REPLACE FUNCTION malote.origin_hashes(saga uuid, definition text, state text) RETURNS text

@@ -28,13 +28,14 @@ DECLARE
     instance malote.saga;
     key_field text;
     key json;
+    unhashed_defaults text;
     has_unique_keys boolean;
 BEGIN
     LOOP
         -- most documents need no parsing
-        SELECT d.definition, d.version, d.key,
+        SELECT d.definition, d.version, d.key, d.unhashed_defaults,
                CASE WHEN strpos(d.document, '"unique_keys"') > 0 THEN malote.readable_json(d.document) ->> 'unique_keys' = 'true' END
-          INTO instance.definition, instance.version, key_field, has_unique_keys FROM malote.saga_document d
+          INTO instance.definition, instance.version, key_field, unhashed_defaults, has_unique_keys FROM malote.saga_document d
          WHERE d.definition = $2 AND d.service = $1 AND d.version = coalesce($4, d.version) ORDER BY d.version DESC LIMIT 1;
         EXIT WHEN FOUND;
         -- No document is stored yet. `malote dev`, and a sidecar without a declaration file, fetch it from the application, which is
@@ -68,7 +69,8 @@ BEGIN
     END IF;
     instance.id := malote.saga_id(saga, instance.key);
     -- the *origin* tells this saga from one with the same ID that a restore has lost: two times, then one or two hashes
-    instance.origin := malote.new_origin(malote.origin_hashes(instance.id, instance.definition, state));
+    instance.origin := malote.new_origin(
+        malote.origin_hashes(instance.id, instance.definition, malote.without_defaults(state, unhashed_defaults)));
     IF has_unique_keys THEN
         -- The steps' idempotency keys are derived from the *seed*. It has the origin's last hash: that of the event or the parent's
         -- call that started the saga, or else of the state. So another order that reuses this business key gets other keys.

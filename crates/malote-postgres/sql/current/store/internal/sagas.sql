@@ -17,12 +17,17 @@ BEGIN
 END
 $$;
 
+-- Whether JSON may have a number such as 1e999, which jsonb would write out in full.
+CREATE OR REPLACE FUNCTION malote.has_huge_exponent(value text) RETURNS boolean
+LANGUAGE sql IMMUTABLE AS $$
+    SELECT value ~ '[,:[][[:space:]]*-?[0-9.]+[eE][-+]?[0-9]{3}'
+$$;
+
 -- JSON in a form in which spacing and the order of members do not count, for a hash. A text that jsonb refuses stays as it is.
 CREATE OR REPLACE FUNCTION malote.normal_json(value text) RETURNS text
 LANGUAGE plpgsql IMMUTABLE AS $$
 BEGIN
-    -- jsonb would write out a number such as 1e999 in full
-    IF value ~ '[,:[][[:space:]]*-?[0-9.]+[eE][-+]?[0-9]{3}' THEN
+    IF malote.has_huge_exponent(value) THEN
         RETURN value;
     END IF;
     RETURN malote.readable_json(value)::jsonb::text;
