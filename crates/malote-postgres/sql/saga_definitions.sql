@@ -15,8 +15,8 @@ SELECT DISTINCT ON (1, 2) * FROM unnest($1::text[], $2::int8[], $3::text[]) ORDE
 ON CONFLICT (definition, version) DO UPDATE SET outline = excluded.outline, seen_at = malote.clock()
 
 -- name: insert_saga_document
--- Stores version $2 of saga $1 with outline $3, service $4, key field $5, document $6, unhashed defaults $9 and state digest $10. Writes
--- nothing if that version is defined, unless $7 allows replacing it and none of its sagas has one of the statuses $8.
+-- Stores version $2 of saga $1 with outline $3, service $4, key field $5, document $6 and unhashed defaults $9. Writes nothing if
+-- that version is defined, unless $7 allows replacing it and none of its sagas has one of the statuses $8.
 -- `is_guarded` says that a sidecar checks whether another version's functions fit before it calls them for this version's sagas. It is NULL
 -- in a document from before release 0.6.0, whose sidecars did not check.
 WITH defined AS (
@@ -25,11 +25,11 @@ WITH defined AS (
      WHERE $7 AND NOT EXISTS (SELECT FROM malote.saga s WHERE NOT s.removed AND s.definition = $1 AND s.version = $2 AND s.status = ANY ($8))
     RETURNING definition, version
 )
-INSERT INTO malote.saga_document (definition, version, service, key, document, is_guarded, unhashed_defaults, state_digest)
-SELECT definition, version, $4, $5, $6, true, $9, $10 FROM defined
+INSERT INTO malote.saga_document (definition, version, service, key, document, is_guarded, unhashed_defaults)
+SELECT definition, version, $4, $5, $6, true, $9 FROM defined
 ON CONFLICT (definition, version) DO UPDATE
    SET service = excluded.service, key = excluded.key, document = excluded.document, is_guarded = true,
-       unhashed_defaults = excluded.unhashed_defaults, state_digest = excluded.state_digest
+       unhashed_defaults = excluded.unhashed_defaults
 
 -- name: list_saga_definitions
 -- Definitions that processes said they have code for.
@@ -41,7 +41,7 @@ SELECT outline FROM malote.saga_definition ORDER BY definition, version
 SELECT definition, version, service, document, topics::text, to_jsonb(d) ->> 'is_guarded' IS NULL AS is_unguarded,
        coalesce(to_jsonb(d) ->> 'state_schema', 'null') AS state_schema, coalesce(to_jsonb(d) ->> 'real_undos', 'null') AS real_undos,
        coalesce(to_jsonb(d) ->> 'renamed_replies', '{}') AS renamed_replies, to_jsonb(d) ->> 'unhashed_defaults' IS NULL AS is_hashed_whole,
-       to_jsonb(d) ->> 'state_digest' AS state_digest
+       to_jsonb(d) ->> 'has_kept_functions' IS NOT NULL AS has_kept_functions
   FROM malote.saga_document d JOIN malote.saga_definition USING (definition, version) ORDER BY 1, 2
 
 -- name: list_saga_timer_types
@@ -76,6 +76,10 @@ UPDATE malote.saga_document SET state_schema = $3 WHERE definition = $1 AND vers
 -- name: save_saga_undos
 -- Sets the real undos $3 of version $2 of saga $1.
 UPDATE malote.saga_document SET real_undos = $3::jsonb WHERE definition = $1 AND version = $2
+
+-- name: save_kept_functions
+-- Records that a release has kept the own functions of version $2 of saga $1 beside those of a higher version.
+UPDATE malote.saga_document SET has_kept_functions = true WHERE definition = $1 AND version = $2 AND has_kept_functions IS NULL
 
 -- name: save_renamed_replies
 -- Adds the reply types $3, each former one with the present one, to version $2 of saga $1.

@@ -41,7 +41,7 @@ CREATE TABLE malote.missed_type (
 ) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
 ALTER TABLE malote.saga ADD COLUMN seeds_children boolean;
 ALTER TABLE malote.saga_document ADD COLUMN real_undos jsonb, ADD COLUMN renamed_replies jsonb, ADD COLUMN unhashed_defaults text,
-    ADD COLUMN state_digest text;
+    ADD COLUMN has_kept_functions boolean;
 ALTER TABLE malote.saga_signal ADD COLUMN digest text, ADD COLUMN envelope uuid;
 DROP FUNCTION malote.claim_wait(malote.saga, text), malote.send_to_saga(text, malote.saga, json);
 
@@ -1107,11 +1107,13 @@ LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     admission constant jsonb := nullif(current_setting('malote_admission.current', true), '');
     parent constant uuid := coalesce(admission #>> '{address,malotesagaid}', admission ->> 'ended_saga');
+    -- without the attempt's number: a refusal rolls back its child, and need not happen again after a restore
+    operation constant text := regexp_replace(admission #>> '{address,malotesagaoperation}', ':(do|undo):[0-9]+:', $e$:\1:$e$);
     cause text;
 BEGIN
     IF parent IS NOT NULL THEN
         SELECT coalesce(split_part(s.seed, '.', 2), nullif(split_part(s.origin, '.', 4), ''), split_part(s.origin, '.', 3))
-               || ' ' || coalesce(admission #>> '{address,malotesagaoperation}', parent || ':end')
+               || ' ' || coalesce(operation, parent || ':end')
           INTO cause FROM malote.saga s WHERE s.id = parent AND s.seeds_children AND NOT s.removed;
     END IF;
     RETURN coalesce(cause, admission #>> '{headers,causationid}');

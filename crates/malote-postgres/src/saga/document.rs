@@ -26,7 +26,7 @@ struct StoredDocument {
     real_undos: String,
     renamed_replies: String,
     is_hashed_whole: bool,
-    state_digest: Option<String>,
+    has_kept_functions: bool,
 }
 
 impl StoredDocument {
@@ -34,7 +34,7 @@ impl StoredDocument {
         let topics = serde_json::from_str(&self.topics).map_err(|error| error.to_string())?;
         let schema = serde_json::from_str(&self.state_schema).map_err(|error| error.to_string())?;
         let document = Document::parse(&self.text)?.with_default_topics(topics).with_state_schema(schema);
-        let document = document.with_stored_digest(self.state_digest.clone());
+        let document = document.with_kept_functions(self.has_kept_functions);
         let undos = serde_json::from_str(&self.real_undos).map_err(|error| error.to_string())?;
         let replies = serde_json::from_str(&self.renamed_replies).map_err(|error| error.to_string())?;
         Ok(document.with_real_undos(undos).with_renamed_replies(replies).stored_unguarded(self.is_unguarded))
@@ -88,7 +88,7 @@ impl Postgres {
         self.inner.sql.lock_saga_documents.query().execute(&mut *tx).await.map_err(failed)?;
         for document in documents {
             let versions = documents.iter().filter(|it| it.name() == document.name()).map(Document::version);
-            let highest = versions.fold(0, u32::max).into();
+            let highest = i64::from(versions.fold(0, u32::max));
             let written = self.write_document(&mut tx, service, (document, highest), replaces, may_keep_elements).await;
             if let Err(why) = written.map_err(failed)? {
                 tx.rollback().await.map_err(failed)?;
@@ -104,6 +104,11 @@ impl Postgres {
                 .execute(&mut *tx)
                 .await
                 .map_err(failed)?;
+            let version = i64::from(document.version());
+            if version < highest && document.options().is_some_and(|options| options.own_functions) {
+                let save = self.inner.sql.save_kept_functions.query().bind(document.name()).bind(version);
+                save.execute(&mut *tx).await.map_err(failed)?;
+            }
         }
         self.save_renamed_replies(&mut tx, documents).await.map_err(failed)?;
         tx.commit().await.map_err(failed)
@@ -188,7 +193,7 @@ impl Postgres {
         let insert = insert.bind(service).bind(document.key()).bind(text);
         let insert = insert.bind(replaces && stored.is_some()).bind(Status::names(false));
         let hashed_whole = Vec::from_iter(versions.iter().filter(|it| it.is_hashed_whole).flat_map(|it| it.parse()));
-        let insert = insert.bind(document.unhashed_defaults(&hashed_whole)).bind(document.state_digest());
+        let insert = insert.bind(document.unhashed_defaults(&hashed_whole));
         if insert.execute(&mut *tx).await?.rows_affected() == 1 {
             self.save_real_undos(tx, document, document.real_undos()).await?;
             return self.save_state_schema(tx, document).await.map(Ok);
@@ -232,7 +237,7 @@ fn decode(rows: Vec<PgRow>) -> Result<Vec<StoredDocument>, sqlx::Error> {
             real_undos: row.try_get("real_undos")?,
             renamed_replies: row.try_get("renamed_replies")?,
             is_hashed_whole: row.try_get("is_hashed_whole")?,
-            state_digest: row.try_get("state_digest")?,
+            has_kept_functions: row.try_get("has_kept_functions")?,
         })
     };
     rows.iter().map(decode).collect()

@@ -364,6 +364,7 @@ statements!(Statements in STORE:
     save_failed_attempts,
     save_finding,
     save_hold,
+    save_kept_functions,
     save_letter_place,
     save_offsets,
     save_receipts,

@@ -1,7 +1,7 @@
 //! `start_checked_saga` refuses exactly the documents that the sidecar refuses.
 
 use crate::{common::open, session::Session};
-use malote_core::internal::document::Document;
+use malote_core::internal::document::{Deployed, Document, Fit};
 use malote_postgres::Postgres;
 use serde_json::{Value, json};
 
@@ -168,6 +168,27 @@ async fn a_version_keeps_each_real_undo_that_a_release_has_had() {
     ] {
         store.store_saga_documents("shop", &[with_schema(1, &json!({"x-malote-undos": declared}))]).await.unwrap();
         assert_eq!(json!(store.saga_documents("shop").await.unwrap()[0].real_undos()), stored);
+    }
+}
+
+#[tokio::test]
+async fn after_a_rollback_the_store_still_knows_that_functions_were_kept() {
+    let release = |versions: &[u32], kept: &[u32]| {
+        let sagas = Vec::from_iter(versions.iter().map(|version| {
+            json!({"saga": "job", "version": version, "key": "n", "state": {"n": "integer"}, "messages": {"work": {"done": "worked"}},
+                   "steps": [{"send": "work", "stuck_on_failure": true, "pivot": true}]})
+        }));
+        let declaration = json!({"sagas": sagas, "saga_options": {"job": {"own_functions": kept}}});
+        Document::parse_all(&declaration.to_string()).unwrap()
+    };
+    let Some(store) = open().await else { return };
+    for (kept, stands_in) in [(&[][..], true), (&[1], false), (&[], false)] {
+        store.store_saga_documents("shop", &release(&[1, 2], kept)).await.unwrap();
+        let rolled_back = release(&[1], &[1]);
+        store.store_saga_documents("shop", &rolled_back).await.unwrap();
+        let stored = store.saga_documents("shop").await.unwrap();
+        let fit = Deployed::new(&rolled_back, []).fit(&stored[1], "work", &stored);
+        assert!(matches!(fit, Fit::Ahead { is_compatible } if is_compatible == stands_in), "{kept:?}");
     }
 }
 

@@ -212,6 +212,24 @@ async fn a_batch_of_steps_fails_if_one_starts_a_saga_and_any_saga_has_unique_key
 }
 
 #[tokio::test]
+async fn the_cause_of_a_child_depends_on_the_call_but_not_on_its_attempt() {
+    let Some((_store, mut db)) = with_document().await else { return };
+    db.run(START).await;
+    let id = db.run("SELECT id FROM malote.saga").await;
+    let mut cause = async |call: &str| {
+        let address = format!(r#"{{"malotesagaid": "{id}", "malotesagaoperation": "{id}:{call}"}}"#);
+        db.run(&format!(r#"SELECT set_config('malote_admission.current', '{{"address": {address}}}', false)"#)).await;
+        db.run("SELECT malote.start_cause()").await
+    };
+    for direction in ["do", "undo"] {
+        let first = cause(&format!("{direction}:1:pay#a:do:1:")).await;
+        assert_eq!(cause(&format!("{direction}:12:pay#a:do:1:")).await, first);
+        assert_ne!(cause(&format!("{direction}:1:pay#a:do:2:")).await, first);
+    }
+    assert_ne!(cause("do:1:pay").await, cause("undo:1:pay").await);
+}
+
+#[tokio::test]
 async fn an_added_field_changes_the_seed_only_if_it_lacks_its_default() {
     let version = |number: u32, fields: &str, defaults: &str| {
         let text = format!(

@@ -65,6 +65,8 @@ pub(super) fn check(document: &Document, deployed: &Deployed, stored: &[Document
     let mut warnings = deployed.warnings(document, &fields);
     warnings.extend(deployed.changed_defaults(document, stored, &fields));
     warnings.extend(deployed.withheld_undos(document, stored));
+    let today = deployed.highest_versions().filter(|today| today.name() == saga);
+    warnings.extend(today.flat_map(|today| document.added_in_replies(today)));
     for message in warnings {
         findings.push(Finding { severity: Severity::Note, ..finding("unfinished", message, String::new()) });
     }
@@ -76,8 +78,7 @@ pub(super) fn check(document: &Document, deployed: &Deployed, stored: &[Document
     let is_missing = |kind: &&str| matches!(deployed.fit(document, kind, stored), Fit::Ahead { is_compatible: false });
     let missing = Vec::from_iter(document.function_types().filter(is_missing));
     if let Some(highest) = deployed.highest(saga).filter(|_| !missing.is_empty()) {
-        let message =
-            format!("version {highest} has no function with the fields and results of {}", missing.join(", "));
+        let message = format!("version {highest} has no function that can stand in for {}", missing.join(", "));
         let advice = format!(
             "Keep version {version} deployed, or run `malote saga upgrade --definition {saga:?} --version {version} --to {highest}`."
         );

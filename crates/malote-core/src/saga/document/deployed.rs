@@ -120,7 +120,7 @@ impl Deployed {
     pub fn fit(&self, document: &Document, kind: &str, stored: &[Document]) -> Fit {
         let Some(call) = document.model.call(kind) else { return Fit::Safe };
         if self.is_behind(document) {
-            return Fit::Ahead { is_compatible: document.is_unguarded || self.can_stand_in(document, call) };
+            return Fit::Ahead { is_compatible: document.is_unguarded || self.can_stand_in(document, call, stored) };
         }
         for hazard in self.hazards(document, stored) {
             if hazard.forbids(call) && !hazard.is_tolerated && !self.is_waived(document, &hazard) {
@@ -155,8 +155,11 @@ impl Deployed {
 
     /// Whether this release's function returns exactly what a higher version's call does, and gets all that it takes.
     /// The call may pass further fields if this release's state lacks them, as for a function that takes the whole state.
-    fn can_stand_in(&self, document: &Document, call: Call<'_>) -> bool {
+    fn can_stand_in(&self, document: &Document, call: Call<'_>, stored: &[Document]) -> bool {
         let Some((today, today_call)) = self.substitute(document, call) else { return false };
+        if are_kept_apart(today, document, stored) {
+            return false;
+        }
         let is_added = |path: &&Path| path.field().is_some_and(|field| !today.model.state.contains_key(field));
         let known_inputs = call.inputs.select(|name, value| {
             today_call.inputs.0.contains_key(name) || !value.is_copy() || !value.paths().iter().all(is_added)
@@ -316,6 +319,12 @@ pub(super) fn versions_between<'d>(document: &Document, today: &Document, stored
     stored.iter().filter(|other| other.name() == today.name() && versions.contains(&other.version())).collect()
 }
 
+/// Whether the author has kept a version's own functions between these two, as when a field's meaning has changed.
+fn are_kept_apart(lower: &Document, higher: &Document, stored: &[Document]) -> bool {
+    let versions = lower.version()..higher.version();
+    stored.iter().any(|it| it.name() == lower.name() && versions.contains(&it.version()) && it.has_kept_functions)
+}
+
 /// If both are unguarded, today's functions have already run for the older version's sagas.
 fn have_run_together(document: &Document, today: &Document, stored: &[Document]) -> bool {
     let is_today = |other: &Document| other.name() == today.name() && other.version() == today.version();
@@ -336,6 +345,11 @@ impl Document {
     /// Marks it as stored by a release before 0.6.0, which ran any version's functions for any other.
     pub fn stored_unguarded(self, is_unguarded: bool) -> Self {
         Self { is_unguarded, ..self }
+    }
+
+    /// Marks it as a version whose own functions some release has kept beside a higher version's.
+    pub fn with_kept_functions(self, has_kept_functions: bool) -> Self {
+        Self { has_kept_functions, ..self }
     }
 
     /// The types of the messages that call its functions.

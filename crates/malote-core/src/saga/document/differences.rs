@@ -41,6 +41,12 @@ impl Deployed {
         // with its own functions, a saga behaves as its version always has
         if !self.runs_own_functions(document) {
             let comparison = Comparison { document, today, reported };
+            if document.has_kept_functions && today.version() > document.version() {
+                warnings.push(format!(
+                    "an earlier release has kept their own functions, but they will now run those of version {}",
+                    today.version()
+                ));
+            }
             warnings.extend(comparison.top_level());
             warnings.extend(comparison.narrowed_members());
             warnings.extend(comparison.added_and_removed_steps());

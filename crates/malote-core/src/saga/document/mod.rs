@@ -94,8 +94,6 @@ pub struct Document {
     default_topics: BTreeMap<String, String>,
     options: Option<Options>,
     state_schema: Arc<serde_json::Value>,
-    /// The hash of that schema, if this document comes from a store.
-    stored_digest: Option<String>,
     members: Arc<Members>,
     real_undos: Option<Arc<BTreeSet<String>>>,
     /// Its undos that a higher version may answer with a real one.
@@ -106,6 +104,8 @@ pub struct Document {
     stored: Arc<[Self]>,
     /// The fields whose defaults a waiver declares right for its sagas.
     waived: BTreeSet<String>,
+    /// Whether some release has kept its own functions beside a higher version's, which may thus mean something else.
+    has_kept_functions: bool,
     /// Whether it was stored before release 0.6.0. Such releases did not check that a later version's functions are
     /// safe for this version's sagas.
     is_unguarded: bool,
@@ -156,13 +156,13 @@ impl Document {
             default_topics: BTreeMap::new(),
             options: None,
             state_schema: Arc::default(),
-            stored_digest: None,
             members: Arc::default(),
             real_undos: None,
             later_undos: Arc::default(),
             renamed_replies: Arc::default(),
             stored: Arc::default(),
             waived: BTreeSet::new(),
+            has_kept_functions: false,
             is_unguarded: false,
             has_earlier_coordinator: false,
         })

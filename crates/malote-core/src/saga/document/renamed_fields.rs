@@ -103,6 +103,32 @@ impl Document {
         warnings
     }
 
+    /// A warning for each value that the higher of two versions takes from a signal or a function's reply, and uses, and
+    /// that the lower one lacks. Its release may build that message for the other's saga. A payload does not show that,
+    /// because a sender may also leave out an optional value on purpose.
+    pub fn added_in_replies(&self, other: &Self) -> Vec<String> {
+        let (lower, higher) = if self.version() < other.version() { (self, other) } else { (other, self) };
+        let mut warnings = Vec::new();
+        for reader in higher.readers().filter(|reader| reader.step.1.decides().is_none()) {
+            // a renaming is detected in the payload
+            let Some(former) = reader.counterpart(lower).filter(|_| reader.renaming(lower).is_none()) else { continue };
+            let message = if reader.step.1.is_function() {
+                format!("if {:?} returns `Pending`, its reply", reader.step.1.name)
+            } else {
+                format!("the signal {}", reader.kind)
+            };
+            for name in reader.names_missing_in(former).iter().filter(|name| name.is_used) {
+                warnings.push(format!(
+                    "{message} may come from a replica of version {} without `{name}`, and a saga of version {} would then \
+                     keep its default, unless that field is required; first deploy a release that sends it",
+                    lower.version(),
+                    higher.version()
+                ));
+            }
+        }
+        warnings
+    }
+
     /// The replies of other services are left to the contracts, which `malote check` compares.
     fn readers(&self) -> impl Iterator<Item = Reader<'_>> {
         let steps =
@@ -115,14 +141,19 @@ impl Document {
 }
 
 impl<'d> Reader<'d> {
-    /// `None` unless each version reads a name that the other does not.
-    fn renaming(self, other: &Document) -> Option<Renaming> {
+    /// How another version takes the same message.
+    fn counterpart(self, other: &Document) -> Option<Reader<'_>> {
         let is_same_reply = |theirs: &Reader<'_>| {
             theirs.kind == self.kind
                 || other.renamed_replies.get(self.kind).is_some_and(|present| present == theirs.kind)
                 || self.document.renamed_replies.get(theirs.kind).is_some_and(|present| present == self.kind)
         };
-        let theirs = other.readers().find(is_same_reply)?;
+        other.readers().find(is_same_reply)
+    }
+
+    /// `None` unless each version reads a name that the other does not.
+    fn renaming(self, other: &Document) -> Option<Renaming> {
+        let theirs = self.counterpart(other)?;
         let renaming = Renaming {
             own: self.names_missing_in(theirs),
             other: theirs.names_missing_in(self),

@@ -13,7 +13,7 @@ use serde_json::Value;
 use std::{collections::BTreeSet, sync::Arc};
 
 /// The keyword in the schema of a version's state. Release 0.6.0 ignores it there, but would refuse another key of a declaration.
-pub(super) const KEYWORD: &str = "x-malote-undos";
+const KEYWORD: &str = "x-malote-undos";
 
 /// The prefix of the name under which a waiver excuses a step's removed undo.
 pub(super) const UNDO_FIELD: &str = "undo:";

@@ -529,8 +529,8 @@ CREATE TABLE malote.saga_document (
     -- {"FIELD": VALUE}: what the hash of an initial state leaves out, besides these fields' nulls. NULL if a release before 0.7.0 has
     -- stored it
     unhashed_defaults text,
-    -- a hash of the state's schema, even if the state has no nested fields; NULL if unknown
-    state_digest text,
+    -- true once a release has kept this version's own functions beside those of a higher one
+    has_kept_functions boolean,
     PRIMARY KEY (definition, version)
 ) WITH (vacuum_truncate = off, toast.vacuum_truncate = off);
 

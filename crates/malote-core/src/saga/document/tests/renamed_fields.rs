@@ -143,3 +143,17 @@ fn a_functions_reply_with_another_versions_name_makes_the_saga_stuck_also_if_its
         }
     }
 }
+
+#[test]
+fn a_used_value_that_an_older_replica_does_not_send_has_a_warning_in_both_directions() {
+    for (step, target, expected) in
+        [(0, "cents", "if \"hold\" returns `Pending`"), (1, "cents", "the signal yes"), (1, "coupon", "")]
+    {
+        let mut higher = first();
+        higher["version"] = 2.into();
+        higher["steps"][step]["done"] = json!({target: "reply.added?"});
+        let warnings = parse(&first()).added_in_replies(&parse(&higher)).concat();
+        assert!(warnings.contains(expected) && warnings.is_empty() == expected.is_empty(), "{target}: {warnings}");
+        assert_eq!(parse(&higher).added_in_replies(&parse(&first())).concat(), warnings);
+    }
+}

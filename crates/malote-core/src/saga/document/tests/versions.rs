@@ -181,6 +181,22 @@ fn a_lower_release_stands_in_only_if_it_ignores_no_field_that_it_knows_and_no_re
 }
 
 #[test]
+fn functions_that_were_kept_apart_do_not_silently_run_for_each_other() {
+    let version = |number: u32| {
+        let mut document = first();
+        document["version"] = number.into();
+        document
+    };
+    for (kept, stands_in) in [(1, true), (2, false), (3, false), (4, true)] {
+        let stored = [1, 2, 3, 4].map(|number| parse(&version(number)).with_kept_functions(number == kept));
+        let deployed = deploy(&version(2), &json!({}), &[]);
+        let fit = deployed.fit(&stored[3], "charge", &stored);
+        assert!(matches!(fit, Fit::Ahead { is_compatible } if is_compatible == stands_in), "{kept}");
+        assert_eq!(deployed.warnings(&stored[0], &[].into()).concat().contains("kept their own"), kept == 1);
+    }
+}
+
+#[test]
 fn a_lower_release_does_not_stand_in_after_a_step_that_the_higher_version_has_dropped() {
     let mut lower = second(add_tax);
     lower["version"] = 1.into();

@@ -14,11 +14,13 @@ LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     admission constant jsonb := nullif(current_setting('malote_admission.current', true), '');
     parent constant uuid := coalesce(admission #>> '{address,malotesagaid}', admission ->> 'ended_saga');
+    -- without the attempt's number: a refusal rolls back its child, and need not happen again after a restore
+    operation constant text := regexp_replace(admission #>> '{address,malotesagaoperation}', ':(do|undo):[0-9]+:', $e$:\1:$e$);
     cause text;
 BEGIN
     IF parent IS NOT NULL THEN
         SELECT coalesce(split_part(s.seed, '.', 2), nullif(split_part(s.origin, '.', 4), ''), split_part(s.origin, '.', 3))
-               || ' ' || coalesce(admission #>> '{address,malotesagaoperation}', parent || ':end')
+               || ' ' || coalesce(operation, parent || ':end')
           INTO cause FROM malote.saga s WHERE s.id = parent AND s.seeds_children AND NOT s.removed;
     END IF;
     RETURN coalesce(cause, admission #>> '{headers,causationid}');
