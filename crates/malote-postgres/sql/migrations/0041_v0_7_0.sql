@@ -1310,6 +1310,17 @@ BEGIN
 END
 $$;
 
+-- Fails a batch in which start_instance() has started a saga whose cause matters.
+CREATE OR REPLACE FUNCTION malote.refuse_start_in_batch() RETURNS void
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RAISE feature_not_supported USING
+        MESSAGE = format('a handler or step that starts saga "%s" cannot share a transaction', current_setting('malote_admission.child')),
+        DETAIL = 'If that saga or one that it starts has unique_keys, its idempotency keys depend on this event or step.',
+        HINT = 'Roll back. The sidecar sends each one again alone.';
+END
+$$;
+
 -- Without a `version`, it starts the highest. `is_validated`: whether a client library has checked the state against its type.
 CREATE OR REPLACE FUNCTION malote.start_instance(service text, saga text, state text, version integer, is_validated boolean) RETURNS boolean
 LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
@@ -1376,9 +1387,9 @@ BEGIN
     IF NOT FOUND THEN
         RETURN false;
     END IF;
-    -- A batch of steps does not say which of them is the parent. finish_with_replies() fails, since a step could catch an error here.
+    -- A batch does not say which of its events or steps is the cause. Its closing call fails, since a handler could catch an error here.
     -- A child without `unique_keys` passes its origin on to its own children, which may have them.
-    IF nullif(current_setting('malote_admission.current', true), '')::jsonb ?& '{batch,address}' THEN
+    IF nullif(current_setting('malote_admission.current', true), '')::jsonb ? 'batch' THEN
         IF EXISTS (SELECT FROM malote.saga_document d WHERE strpos(d.document, '"unique_keys"') > 0) THEN
             PERFORM set_config('malote_admission.child', saga, true);
         END IF;
@@ -1894,10 +1905,7 @@ BEGIN
         RAISE integrity_constraint_violation USING
             MESSAGE = format('finish_with_replies() needs a JSON array of %s replies', batch ->> 'batch');
     ELSIF current_setting('malote_admission.child', true) <> '' THEN
-        RAISE feature_not_supported USING
-            MESSAGE = format('a step that starts saga "%s" cannot share a transaction', current_setting('malote_admission.child')),
-            DETAIL = 'If that saga or one that it starts has unique_keys, its idempotency keys depend on this step.',
-            HINT = 'Roll back. The sidecar sends each step again alone.';
+        PERFORM malote.refuse_start_in_batch();
     END IF;
     FOREACH reply IN ARRAY ARRAY(SELECT json_array_elements(replies)) LOOP
         n := n + 1;
@@ -2191,6 +2199,40 @@ BEGIN
            FROM unnest(type_numbers, positions, keys, payloads) AS e (n, place, key, payload);
     END IF;
     RETURN malote.finish_handler();
+END
+$$;
+
+-- From current/store/public/handlers.sql.
+-- A handler that cannot commit early: see internal/commit_guard.sql.
+
+CREATE OR REPLACE FUNCTION malote.begin_handler(token text) RETURNS boolean
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    ignored text;
+BEGIN
+    ignored := malote.guard_commit('finish_handler');
+    IF malote.admit(token) THEN
+        RETURN true;
+    END IF;
+    ignored := malote.clear_admission();
+    RETURN false;
+END
+$$;
+
+CREATE OR REPLACE FUNCTION malote.finish_handler() RETURNS boolean
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    admission constant jsonb := nullif(current_setting('malote_admission.current', true), '')::jsonb;
+BEGIN
+    IF admission IS NULL OR current_setting('malote_admission.awaits', true) IS DISTINCT FROM 'finish_handler' THEN
+        RAISE object_not_in_prerequisite_state USING MESSAGE = 'finish_handler(): no handler is running in this transaction',
+            HINT = 'A handler must not commit or roll back. Stop if begin_handler() or begin_batch() returns false.';
+    ELSIF admission ? 'address' AND NOT admission ? 'has_reply' THEN
+        RAISE integrity_constraint_violation USING MESSAGE = 'finish_handler(): a command was admitted, but reply() was not called';
+    ELSIF admission ? 'batch' AND current_setting('malote_admission.child', true) <> '' THEN
+        PERFORM malote.refuse_start_in_batch();
+    END IF;
+    RETURN malote.clear_admission();
 END
 $$;
 

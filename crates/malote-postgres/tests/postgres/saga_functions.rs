@@ -200,15 +200,21 @@ async fn the_functions_work_in_another_schema() {
 }
 
 #[tokio::test]
-async fn a_batch_of_steps_fails_if_one_starts_a_saga_and_any_saga_has_unique_keys() {
+async fn a_batch_fails_if_it_starts_a_saga_and_any_saga_has_unique_keys() {
     const FINISH: &str =
         r#"SELECT malote.finish_with_replies('[["done.v1", "{}", "replies"], ["done.v1", "{}", "replies"]]')"#;
     let Some((store, mut db)) = with_document().await else { return };
     let begin = format!("BEGIN; SELECT malote.begin_commands(to_json(ARRAY[{}, {}]))", token(1, true), token(2, true));
-    db.run(&format!("{begin}; {START}; {FINISH}; ROLLBACK")).await;
+    let steps = format!("{begin}; {START}; {FINISH}");
+    let events = format!("BEGIN; {}; {START}; {FINISH_HANDLER}", begin_batch([1, 2]));
+    db.run(&format!("{steps}; ROLLBACK; {events}; ROLLBACK")).await;
     let unique = text(1, "integer", 1).replacen('{', r#"{"unique_keys": true, "#, 1).replace("purchase", "grandchild");
     store.store_saga_documents("shop", &[Document::parse(&unique).unwrap()]).await.unwrap();
-    db.fails(&format!("{begin}; {START}; {FINISH}"), "cannot share a transaction").await;
+    db.fails(&steps, "cannot share a transaction").await;
+    db.fails(&events, "cannot share a transaction").await;
+    db.run(&format!("BEGIN; {}; {START}; {FINISH_HANDLER}; COMMIT", begin_handler(1, false))).await;
+    // a repeated start has no keys of its own
+    db.run(&format!("BEGIN; {}; {START}; {FINISH_HANDLER}; COMMIT", begin_batch([2, 3]))).await;
 }
 
 #[tokio::test]

@@ -195,7 +195,7 @@ impl<'d> Reader<'d> {
 }
 
 impl Model {
-    fn is_read_after(&self, (stage, step): Placed<'_>, field: &str) -> bool {
+    pub(super) fn is_read_after(&self, (stage, step): Placed<'_>, field: &str) -> bool {
         self.is_read_from(stage + 1, field)
             || (step.is_loop() && step.reads(field))
             || (!self.is_final(stage) && self.steps().any(|step| step.undo_reads(field)))

@@ -181,6 +181,36 @@ fn a_lower_release_stands_in_only_if_it_ignores_no_field_that_it_knows_and_no_re
 }
 
 #[test]
+fn a_lower_release_does_not_stand_in_if_other_steps_share_in_a_result_that_is_read() {
+    let version = |number: u32, tax_sets: Option<&str>, hold_sets: &str| {
+        let mut document = first();
+        document["version"] = number.into();
+        document["steps"][0]["done"] = json!([hold_sets]);
+        if let Some(field) = tax_sets {
+            document["messages"]["tax"] = json!({"done": "taxed"});
+            let tax = json!({"send": "tax", "stuck_on_failure": true, "done": [field], "nothing_to_undo": true});
+            document["steps"].as_array_mut().unwrap().insert(1, tax);
+        }
+        document
+    };
+    for (lower, higher, field, stands_in) in [
+        (Some("cents"), Some("cents"), "cents", true),
+        (Some("cents"), None, "cents", false),
+        (None, Some("cents"), "cents", false),
+        (Some("cents"), Some("coupon"), "cents", false),
+        (None, Some("coupon"), "cents", true),
+        (None, Some("coupon"), "coupon", true),
+    ] {
+        let fit =
+            deploy(&version(1, lower, field), &json!({}), &[]).fit(&parse(&version(2, higher, field)), "hold", &[]);
+        assert!(
+            matches!(fit, Fit::Ahead { is_compatible } if is_compatible == stands_in),
+            "{lower:?} {higher:?} {field}"
+        );
+    }
+}
+
+#[test]
 fn functions_that_were_kept_apart_do_not_silently_run_for_each_other() {
     let version = |number: u32| {
         let mut document = first();

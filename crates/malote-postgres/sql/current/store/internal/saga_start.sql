@@ -21,6 +21,17 @@ BEGIN
 END
 $$;
 
+-- Fails a batch in which start_instance() has started a saga whose cause matters.
+CREATE OR REPLACE FUNCTION malote.refuse_start_in_batch() RETURNS void
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RAISE feature_not_supported USING
+        MESSAGE = format('a handler or step that starts saga "%s" cannot share a transaction', current_setting('malote_admission.child')),
+        DETAIL = 'If that saga or one that it starts has unique_keys, its idempotency keys depend on this event or step.',
+        HINT = 'Roll back. The sidecar sends each one again alone.';
+END
+$$;
+
 -- Without a `version`, it starts the highest. `is_validated`: whether a client library has checked the state against its type.
 CREATE OR REPLACE FUNCTION malote.start_instance(service text, saga text, state text, version integer, is_validated boolean) RETURNS boolean
 LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
@@ -87,9 +98,9 @@ BEGIN
     IF NOT FOUND THEN
         RETURN false;
     END IF;
-    -- A batch of steps does not say which of them is the parent. finish_with_replies() fails, since a step could catch an error here.
+    -- A batch does not say which of its events or steps is the cause. Its closing call fails, since a handler could catch an error here.
     -- A child without `unique_keys` passes its origin on to its own children, which may have them.
-    IF nullif(current_setting('malote_admission.current', true), '')::jsonb ?& '{batch,address}' THEN
+    IF nullif(current_setting('malote_admission.current', true), '')::jsonb ? 'batch' THEN
         IF EXISTS (SELECT FROM malote.saga_document d WHERE strpos(d.document, '"unique_keys"') > 0) THEN
             PERFORM set_config('malote_admission.child', saga, true);
         END IF;

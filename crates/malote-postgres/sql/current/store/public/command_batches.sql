@@ -41,10 +41,7 @@ BEGIN
         RAISE integrity_constraint_violation USING
             MESSAGE = format('finish_with_replies() needs a JSON array of %s replies', batch ->> 'batch');
     ELSIF current_setting('malote_admission.child', true) <> '' THEN
-        RAISE feature_not_supported USING
-            MESSAGE = format('a step that starts saga "%s" cannot share a transaction', current_setting('malote_admission.child')),
-            DETAIL = 'If that saga or one that it starts has unique_keys, its idempotency keys depend on this step.',
-            HINT = 'Roll back. The sidecar sends each step again alone.';
+        PERFORM malote.refuse_start_in_batch();
     END IF;
     FOREACH reply IN ARRAY ARRAY(SELECT json_array_elements(replies)) LOOP
         n := n + 1;

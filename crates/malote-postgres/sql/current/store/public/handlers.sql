@@ -24,6 +24,8 @@ BEGIN
             HINT = 'A handler must not commit or roll back. Stop if begin_handler() or begin_batch() returns false.';
     ELSIF admission ? 'address' AND NOT admission ? 'has_reply' THEN
         RAISE integrity_constraint_violation USING MESSAGE = 'finish_handler(): a command was admitted, but reply() was not called';
+    ELSIF admission ? 'batch' AND current_setting('malote_admission.child', true) <> '' THEN
+        PERFORM malote.refuse_start_in_batch();
     END IF;
     RETURN malote.clear_admission();
 END
