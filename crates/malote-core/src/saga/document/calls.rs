@@ -107,6 +107,21 @@ impl Model {
         self.call(old.kind).or(renamed)
     }
 
+    /// A result of its call in which other steps or undos share differently in another version. Suppose that `price` and `tax`
+    /// both set `total` in one, and only `price` in the other. Either version's `price` would omit the tax in the other, or add it
+    /// a second time.
+    pub fn divided_result<'d>(&self, call: Call<'d>, other: &Self) -> Option<&'d str> {
+        let differ = |writes: &dyn Fn(&Step) -> bool| {
+            let [own, theirs] = [self, other]
+                .map(|model| BTreeSet::from_iter(model.steps().filter(|it| writes(it)).map(|it| &it.name)));
+            own != theirs
+        };
+        call.changes().find(|field| match call.role {
+            Role::Step(placed) => self.is_read_after(placed, field) && differ(&|step| step.writes(field)),
+            Role::Undo(_) | Role::End => differ(&|step| step.undo_writes(field)),
+        })
+    }
+
     /// Its step that corresponds to `new`, a step of the version `later`.
     pub fn predecessor(&self, later: &Self, new: &Step, renames: &Renames) -> Option<Placed<'_>> {
         if let Some(namesake) = self.find(&new.name) {

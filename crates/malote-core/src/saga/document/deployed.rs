@@ -18,7 +18,6 @@ use super::{
     hazards::{Pair, Side},
     json::{self, Json},
     members::field_of,
-    model::Step,
     node::Node,
     path::{Path, Scope},
 };
@@ -188,7 +187,7 @@ impl Deployed {
         if ignored.any(is_set_before) {
             return false;
         }
-        if is_divided_differently(document, today, call) {
+        if document.model.divided_result(call, &today.model).is_some() {
             return false;
         }
         // the step must run for the same list, after the condition and the steps that the function expects
@@ -321,20 +320,6 @@ fn add_defaults(document: &Document, call: Call<'_>, payload: &[u8]) -> Option<V
 pub(super) fn versions_between<'d>(document: &Document, today: &Document, stored: &'d [Document]) -> Vec<&'d Document> {
     let versions = document.version() + 1..today.version();
     stored.iter().filter(|other| other.name() == today.name() && versions.contains(&other.version())).collect()
-}
-
-/// Whether other steps or undos share in one of the call's results in the two versions. Suppose that `price` and `tax` both set
-/// `total` in one, and only `price` in the other. Either version's `price` would then omit the tax, or add it a second time.
-fn is_divided_differently(document: &Document, today: &Document, call: Call<'_>) -> bool {
-    let differ = |writes: &dyn Fn(&Step) -> bool| {
-        let [own, theirs] = [document, today]
-            .map(|it| BTreeSet::from_iter(it.model.steps().filter(|it| writes(it)).map(|it| &it.name)));
-        own != theirs
-    };
-    call.changes().any(|field| match call.role {
-        Role::Step(placed) => document.model.is_read_after(placed, field) && differ(&|step| step.writes(field)),
-        Role::Undo(_) | Role::End => differ(&|step| step.undo_writes(field)),
-    })
 }
 
 /// Whether the author has kept a version's own functions between these two, as when a field's meaning has changed.

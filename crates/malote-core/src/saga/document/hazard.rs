@@ -83,13 +83,18 @@ impl Hazard {
                 self.field
             );
         }
-        let upgrade = match self.cause {
+        let command = format!(
+            "`malote saga upgrade --definition {saga:?} --version {from} --to {to}` for the sagas that it accepts"
+        );
+        let upgrade = match &self.cause {
             _ if has_ended => String::new(),
             Cause::NoConstantDefault | Cause::Replaces(_) | Cause::RemovedUndo => String::new(),
-            _ => format!(
-                ", or run `malote saga upgrade --definition {saga:?} --version {from} --to {to}` for the sagas \
-                 that it accepts"
-            ),
+            Cause::SharesAddedResult(step) => {
+                format!(
+                    ". Unless {step:?} has taken over work that they may have done already, you can also run {command}"
+                )
+            }
+            _ => format!(", or run {command}"),
         };
         let waived = match self.cause {
             Cause::UntestedCondition(_) => "the function is right without that test",

@@ -474,6 +474,72 @@ pub(super) fn run(document: &Document, inputs: &[&str]) -> Stored {
 }
 
 #[test]
+fn an_upgrade_does_not_put_an_unfinished_or_dependent_group_in_sequence() {
+    let version = |number: u32, is_group: bool, wait_sets: &str| {
+        let mut document = first();
+        document["version"] = number.into();
+        document["steps"][1]["done"] = json!([format!("{wait_sets}?")]);
+        document["steps"][0]["fields"] = json!(["id", "cents"]);
+        let steps = document["steps"].as_array_mut().unwrap();
+        steps.swap(0, 1);
+        if is_group {
+            let group = Vec::from_iter(steps.drain(..2));
+            steps.insert(0, json!({"parallel": group}));
+        }
+        parse(&document)
+    };
+    let cases: [(&[&str], &str, bool); 5] = [
+        (&[], "coupon", false),
+        (&["held"], "coupon", false),
+        (&["yes"], "coupon", false),
+        (&["held", "yes"], "coupon", true),
+        (&["held", "yes"], "cents", false),
+    ];
+    for (inputs, wait_sets, may_move) in cases {
+        for (from, to) in [(1, 2), (2, 1)] {
+            let from = version(from, true, wait_sets);
+            let instance = run(&from, inputs);
+            let refusal = Upgrade::new(&from, &version(to, false, wait_sets)).apply(&instance).err();
+            assert_eq!(
+                refusal.as_ref().map(|why| why.contains("in parallel")),
+                (!may_move).then_some(true),
+                "{inputs:?}: {refusal:?}"
+            );
+            assert!(Upgrade::new(&from, &version(to, true, wait_sets)).apply(&instance).is_ok());
+        }
+    }
+}
+
+#[test]
+fn a_saga_does_not_move_back_after_a_function_whose_result_is_divided_differently() {
+    let version = |number: u32, tax_sets: Option<&str>| {
+        let mut document = first();
+        document["version"] = number.into();
+        document["steps"][0]["done"] = json!(["cents?"]);
+        if let Some(field) = tax_sets {
+            document["messages"]["tax"] = json!({"done": "taxed"});
+            let tax = json!({"send": "tax", "stuck_on_failure": true, "done": [field], "nothing_to_undo": true});
+            document["steps"].as_array_mut().unwrap().insert(2, tax);
+        }
+        parse(&document)
+    };
+    for (lower, higher, may_move) in [
+        (Some("cents"), None, false),
+        (None, Some("cents"), false),
+        (Some("cents"), Some("cents"), true),
+        (Some("coupon"), None, true),
+    ] {
+        let from = version(2, higher);
+        let refusal = Upgrade::new(&from, &version(1, lower)).apply(&run(&from, &["held"])).err();
+        assert_eq!(
+            refusal.as_ref().map(|why| why.contains("divides")),
+            (!may_move).then_some(true),
+            "{lower:?} {higher:?}: {refusal:?}"
+        );
+    }
+}
+
+#[test]
 fn an_upgrade_names_the_cause_of_its_refusal() {
     let cases: [(&[&str], Change, &str); 13] = [
         (&[], |it| it["steps"][0]["done"] = json!(["new"]), "has other results"),

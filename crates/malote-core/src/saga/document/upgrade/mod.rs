@@ -89,6 +89,8 @@ impl<'d> Upgrade<'d> {
         self.leave_unbegun_stage(&mut instance);
 
         self.check_position(&instance)?;
+        self.check_groups(&instance)?;
+        self.check_divided_results(&instance)?;
         self.check_undos(&instance)?;
         self.check_dropped_fields(&instance.state)?;
         self.check_new_fields(&instance.state)?;

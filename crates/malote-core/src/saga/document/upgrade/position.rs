@@ -14,7 +14,7 @@ use crate::saga::{
     Direction, Instance, Leg, StepState,
     document::{
         State,
-        calls::{Placed, are_same},
+        calls::{Placed, Role, are_same},
         compile::keeps_elements,
         model::{Model, Step},
     },
@@ -57,6 +57,49 @@ impl Upgrade<'_> {
             }
             None => format!("it has passed the place of the step {:?} in version {version}", missed.name),
         })
+    }
+
+    /// The target may put the steps of a reached group in sequence only if that would have made no difference. It would
+    /// take an unfinished step for passed, and no longer check the results for lost updates.
+    pub(super) fn check_groups(&self, instance: &Instance<State>) -> Check {
+        let stages = |name| Some((self.from.find(name)?.0, self.to.find(name)?));
+        let reached = Vec::from_iter(reached_steps(instance).filter_map(stages));
+        let is_passed = |step: &Step| legs_of(step, &instance.legs).all(|leg| leg.state.is_passed());
+        let has_run = |step: &Step| legs_of(step, &instance.legs).any(was_sent);
+        for (group, (first_stage, first)) in &reached {
+            for (_, (_, second)) in reached.iter().filter(|(other, (stage, _))| other == group && stage > first_stage) {
+                let is_shared = |field: &String| first.writes(field) && (second.reads(field) || second.writes(field));
+                let is_dependent = has_run(first) && has_run(second) && self.to.state.keys().any(is_shared);
+                if is_dependent || !is_passed(first) || !is_passed(second) {
+                    return Err(format!(
+                        "it has begun {:?} in parallel with {:?}, and version {} runs them in sequence",
+                        first.name, second.name, self.to.version
+                    ));
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// After a rollback, the lower version's steps must not repeat or omit work that the higher one has moved between its
+    /// functions. An upgrade to a higher version is meant to add steps, so there the check's advice names this risk.
+    pub(super) fn check_divided_results(&self, instance: &Instance<State>) -> Check {
+        let version = self.to.version;
+        if version > self.from.version {
+            return Ok(());
+        }
+        for call in self.from.calls() {
+            let Role::Step((_, step)) = call.role else { continue };
+            // a function that has not answered may have committed, unless no release could call it
+            let may_have_run = legs_of(step, &instance.legs).any(|leg| was_sent(leg) && !leg.was_not_called());
+            if let Some(field) = self.from.divided_result(call, self.to).filter(|_| may_have_run) {
+                return Err(format!(
+                    "it may have run the step {:?}, and version {version} divides the work on `{field}` differently between its steps",
+                    step.name
+                ));
+            }
+        }
+        Ok(())
     }
 
     /// Fails unless the target has this reached step, with the same messages and on the same side of the pivot.
