@@ -136,6 +136,21 @@ async fn a_refusal_waits_for_an_unanswered_attempt_whose_success_is_recorded() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_failing_effect_is_not_called_again_after_its_undo_is_skipped() {
+    let Some(mut scene) = Scene::with_saga(&booking(1)).await else { return };
+    scene.start_job(1).await;
+    let step = scene.next().await;
+    assert!(scene.ask("cancel_saga('app', 'job', '1')").await);
+    scene.until_saga("status = 'compensating'").await;
+    scene.act("skip 1 --step book");
+    scene.until_saga("status = 'compensated'").await;
+    step.answer(500, &[]);
+    scene.until_rows("SELECT id FROM malote.operation WHERE type IS NULL AND id LIKE '%:undo:%'", 1).await;
+    scene.until_rows("SELECT what FROM malote.parked", 0).await;
+    assert!(!scene.has_request());
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_late_deferral_is_stored_and_is_an_orphaned_effect_after_the_compensation() {
     let Some(mut scene) = Scene::with_saga(&booking(1)).await else { return };
     for (n, is_cancelled, outcome) in [(1, false, "sent"), (2, true, "compensated")] {

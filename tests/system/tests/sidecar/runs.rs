@@ -167,7 +167,7 @@ impl Scene {
         self.until_saga(&format!(r#"steps = '["{step}"]'"#)).await;
     }
 
-    fn act(&self, action: &str) {
+    pub fn act(&self, action: &str) {
         let options = ["--actor", "test", "--reason", "test", "--yes"];
         let output = self.run_in_folder(&Vec::from_iter(["saga"].into_iter().chain(action.split(' ')).chain(options)));
         assert!(output.status.success(), "{output:?}");

@@ -22,7 +22,7 @@ use malote_core::{
     Envelope, Lane, ServiceStore, StoreError, Transaction, chain,
     inspect::{AuditInfo, Filter, ONLY_FOR},
     internal::{InternalStore, PendingCall, StoredRecord, restore::Origin},
-    saga::{Address, Answered, OperationId, OperationState, Status},
+    saga::{Address, Answered, Direction, OperationId, OperationState, Status},
     wire,
 };
 use std::{collections::BTreeSet, sync::atomic::Ordering::Relaxed};
@@ -84,15 +84,18 @@ impl<S: ServiceStore> Consumer<S> {
         })))
     }
 
-    /// A function step that an operator has done by hand must not run once it is fixed.
+    /// A function step that an operator has done or undone by hand must not run once it is fixed.
     async fn is_settled_by_own_saga(&self, event: &Envelope, address: &Address) -> Result<bool, StoreError> {
         let operation = &address.operation;
         if self.service.declared_sagas.is_empty() || event.source != *self.service.name {
             return Ok(false);
         }
         let Some(saga) = self.heartbeat.idle(self.service.store.saga(operation.saga)).await? else { return Ok(false) };
-        let request = saga.leg(&operation.leg).and_then(|leg| leg.asking(operation.direction));
-        if saga.status != Status::Abandoned && request.is_none_or(|request| request.answer != Some(Answered::Done)) {
+        let leg = saga.leg(&operation.leg);
+        let is_done =
+            |direction| leg.and_then(|leg| leg.asking(direction)).is_some_and(|it| it.answer == Some(Answered::Done));
+        // once its undo is skipped, nothing would reverse a step
+        if saga.status != Status::Abandoned && !is_done(operation.direction) && !is_done(Direction::Undo) {
             return Ok(false);
         }
         // after a restore, a command of another saga with this ID must become a dead letter

@@ -540,6 +540,46 @@ fn a_saga_does_not_move_back_after_a_function_whose_result_is_divided_differentl
 }
 
 #[test]
+fn a_condition_that_has_missed_a_parallel_result_keeps_its_group_together() {
+    let version = |number: u32, is_group: bool| {
+        let mut document = first();
+        document["version"] = number.into();
+        document["steps"][0]["done"] = json!(["cents?"]);
+        document["steps"][1]["when"] = json!({"path": "state.cents", "eq": 9});
+        let steps = document["steps"].as_array_mut().unwrap();
+        if is_group {
+            let group = Vec::from_iter(steps.drain(..2));
+            steps.insert(0, json!({"parallel": group}));
+        }
+        parse(&document)
+    };
+    let from = version(1, true);
+    let refusal = Upgrade::new(&from, &version(2, false)).apply(&run(&from, &["held"])).unwrap_err();
+    assert!(refusal.contains("in parallel"), "{refusal}");
+}
+
+#[test]
+fn a_saga_does_not_move_back_after_an_undo_whose_result_is_divided_differently() {
+    let version = |number: u32, pivot_has_undo: bool| {
+        let mut document = first();
+        document["version"] = number.into();
+        document["steps"][0]["undo"][0]["done"] = json!(["cents?"]);
+        if pivot_has_undo {
+            document["steps"][2]["undo"] = json!([{"send": "undo", "on_request": true, "done": ["cents?"]}]);
+        }
+        parse(&document)
+    };
+    let from = version(2, true);
+    let lower = version(1, false);
+    let mut instance = run(&from, &["held"]);
+    assert!(Upgrade::new(&from, &lower).apply(&instance).is_ok());
+    let act = AuditInfo { actor: "a".into(), reason: "r".into() };
+    from.saga().advance_stored(&mut instance, Input::Act(act, SagaAction::Compensate)).unwrap();
+    let refusal = Upgrade::new(&from, &lower).apply(&instance).unwrap_err();
+    assert!(refusal.contains("divides"), "{refusal}");
+}
+
+#[test]
 fn an_upgrade_names_the_cause_of_its_refusal() {
     let cases: [(&[&str], Change, &str); 13] = [
         (&[], |it| it["steps"][0]["done"] = json!(["new"]), "has other results"),

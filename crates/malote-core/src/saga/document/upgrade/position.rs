@@ -69,7 +69,9 @@ impl Upgrade<'_> {
         for (group, (first_stage, first)) in &reached {
             for (_, (_, second)) in reached.iter().filter(|(other, (stage, _))| other == group && stage > first_stage) {
                 let is_shared = |field: &String| first.writes(field) && (second.reads(field) || second.writes(field));
-                let is_dependent = has_run(first) && has_run(second) && self.to.state.keys().any(is_shared);
+                let has_missed_result = second.entry_reads().any(|field| first.writes(field))
+                    || (has_run(second) && self.to.state.keys().any(is_shared));
+                let is_dependent = has_run(first) && has_missed_result;
                 if is_dependent || !is_passed(first) || !is_passed(second) {
                     return Err(format!(
                         "it has begun {:?} in parallel with {:?}, and version {} runs them in sequence",
@@ -89,13 +91,20 @@ impl Upgrade<'_> {
             return Ok(());
         }
         for call in self.from.calls() {
-            let Role::Step((_, step)) = call.role else { continue };
+            let (step, direction) = match call.role {
+                Role::Step((_, step)) => (step, Direction::Do),
+                Role::Undo((_, step)) => (step, Direction::Undo),
+                Role::End => continue,
+            };
             // a function that has not answered may have committed, unless no release could call it
-            let may_have_run = legs_of(step, &instance.legs).any(|leg| was_sent(leg) && !leg.was_not_called());
+            let may_have_run = legs_of(step, &instance.legs).any(|leg| {
+                let was_withheld = leg.direction() == direction && leg.was_not_called();
+                leg.asking(direction).is_some_and(|request| request.asks > 0) && !was_withheld
+            });
             if let Some(field) = self.from.divided_result(call, self.to).filter(|_| may_have_run) {
                 return Err(format!(
-                    "it may have run the step {:?}, and version {version} divides the work on `{field}` differently between its steps",
-                    step.name
+                    "it may have run {}, and version {version} divides the work on `{field}` differently between its steps",
+                    call.name()
                 ));
             }
         }
