@@ -138,6 +138,14 @@ async fn a_refusal_waits_for_an_unanswered_attempt_whose_success_is_recorded() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_failing_effect_is_not_called_again_after_its_undo_is_skipped() {
     let Some(mut scene) = Scene::with_saga(&booking(1)).await else { return };
+    // only a declaration tells the sidecar that these commands call its saga's own functions
+    scene.terminate().await;
+    let answers = ["book", "book.undo"].map(|kind| {
+        json!({"type": kind, "topic": "book", "done": format!("{kind}.done"), "refused": format!("{kind}.refused")})
+    });
+    scene.declare("declaration = 'job.json'", &json!({"service": "app", "answers": answers, "sagas": [booking(1)]}));
+    scene.fleet.restart(0);
+    scene.fleet.ready(0).await;
     scene.start_job(1).await;
     let step = scene.next().await;
     assert!(scene.ask("cancel_saga('app', 'job', '1')").await);
