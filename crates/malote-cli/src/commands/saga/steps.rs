@@ -55,8 +55,11 @@ pub async fn add_failures(
     history: &[LogRow],
     store: &dyn Inspect,
 ) -> Result<(), StoreError> {
+    if saga.status.is_final() {
+        return Ok(());
+    }
     let requests = history.iter().map(|row| &row.entry).filter(|entry| entry.what == EntryKind::Asked);
-    for leg in saga.pending().chain(saga.open()).filter(|_| !saga.status.is_final()) {
+    for leg in saga.pending().chain(saga.open()) {
         let Some(request) = requests.clone().rfind(|entry| entry.leg.as_ref() == Some(&leg.id)) else { continue };
         let Some(view) = steps.iter_mut().find(|view| view.step == leg.id.to_string()) else { continue };
         let function = view.command.as_ref().and_then(|command| SagaFunction::called_by(command, [outline]));

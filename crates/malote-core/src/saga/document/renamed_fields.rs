@@ -110,8 +110,11 @@ impl Document {
         let (lower, higher) = if self.version() < other.version() { (self, other) } else { (other, self) };
         let mut warnings = Vec::new();
         for reader in higher.readers().filter(|reader| reader.step.1.decides().is_none()) {
+            let Some(former) = reader.counterpart(lower) else { continue };
             // a renaming is detected in the payload
-            let Some(former) = reader.counterpart(lower).filter(|_| reader.renaming(lower).is_none()) else { continue };
+            if reader.renaming(lower).is_some() {
+                continue;
+            }
             let message = if reader.step.1.is_function() {
                 format!("if {:?} returns `Pending`, its reply", reader.step.1.name)
             } else {

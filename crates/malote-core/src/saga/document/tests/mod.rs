@@ -8,6 +8,7 @@ mod renamed_fields;
 mod running;
 mod undo_order;
 mod undos;
+mod upgrades;
 mod versions;
 
 use super::Document;

@@ -101,7 +101,7 @@ impl Upgrade<'_> {
                 let was_withheld = leg.direction() == direction && leg.was_not_called();
                 leg.asking(direction).is_some_and(|request| request.asks > 0) && !was_withheld
             });
-            if let Some(field) = self.from.divided_result(call, self.to).filter(|_| may_have_run) {
+            if may_have_run && let Some(field) = self.from.divided_result(call, self.to) {
                 return Err(format!(
                     "it may have run {}, and version {version} divides the work on `{field}` differently between its steps",
                     call.name()
