@@ -122,6 +122,7 @@ func (s *Service[Tx]) Emits(message Message, options ...EmitOption) {
 }
 
 // Declaration returns the service's types and schemas: the JSON file that `declaration` names in malote.toml.
+// It omits the nested fields and undos of sagas, so write the file of a service with sagas by `malote declaration`.
 func (s *Service[Tx]) Declaration() []byte {
 	body, _ := s.declaration()
 	return slices.Clone(body)

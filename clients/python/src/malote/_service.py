@@ -219,7 +219,7 @@ class BaseService[Tx]:
         return lambda function: self._register(model, function, call, **{**replies, **options})
 
     def declaration(self) -> dict[str, Any]:
-        """Returns the content of NAME.malote.json."""
+        """Returns the content of NAME.malote.json, without the nested fields and undos of sagas."""
         return dict(json.loads(self._declaration_and_digest()[0]))
 
     def _declaration_and_digest(self) -> tuple[bytes, str]:

@@ -1231,7 +1231,8 @@ BEGIN
         RETURNING s.* INTO first;
     END IF;
     IF malote.holds_wait(first) THEN
-        RETURN first.type = $4 AND coalesce(first.digest = $5, true);
+        -- a row from before 0.7.0 has no digest, so nothing is known to repeat it
+        RETURN (first.type = $4 AND first.digest = $5) IS TRUE;
     ELSIF NOT is_open THEN
         RETURN false;
     END IF;

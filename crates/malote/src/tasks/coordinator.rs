@@ -2,7 +2,7 @@
 //!
 //! The consumer is rebuilt whenever the stored documents change. It shares the sidecar's connections, relay, janitor and polls.
 
-use super::{TaskContext, process_findings, routing::RoutingWriter};
+use super::{TaskContext, process_findings, routing::RoutingWriter, stalled_loops};
 use crate::{
     context::{LoadDocuments, ServiceContext, settings::Settings},
     health::supervise::{Ended, Heartbeat, Part, Supervisor},
@@ -81,6 +81,10 @@ async fn load_if_changed<S: ServiceStore>(
         tracing::warn!(service = %sidecar.name,
             "a process of a release before 0.7.0 may still run, so steps with `each` send all their elements at once until it has stopped");
         documents = documents.into_iter().map(Document::beside_earlier_coordinator).collect();
+    } else {
+        for document in documents.iter().filter(|document| document.has_loop()) {
+            stalled_loops::resume(&sidecar.store, document).await?;
+        }
     }
     Ok(Some((Loaded { hash, has_loop, awaits_earlier_release }, documents)))
 }

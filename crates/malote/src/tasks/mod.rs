@@ -8,6 +8,7 @@ pub(crate) mod observer;
 pub(crate) mod pause;
 pub(crate) mod process_findings;
 pub(crate) mod routing;
+mod stalled_loops;
 pub(crate) mod timer;
 
 use crate::{

@@ -136,7 +136,7 @@ async fn a_refusal_waits_for_an_unanswered_attempt_whose_success_is_recorded() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_failing_effect_is_not_called_again_after_its_undo_is_skipped() {
+async fn an_effect_whose_undo_is_skipped_is_not_called_again_and_its_success_is_reported() {
     let Some(mut scene) = Scene::with_saga(&booking(1)).await else { return };
     // only a declaration tells the sidecar that these commands call its saga's own functions
     scene.terminate().await;
@@ -146,16 +146,23 @@ async fn a_failing_effect_is_not_called_again_after_its_undo_is_skipped() {
     scene.declare("declaration = 'job.json'", &json!({"service": "app", "answers": answers, "sagas": [booking(1)]}));
     scene.fleet.restart(0);
     scene.fleet.ready(0).await;
-    scene.start_job(1).await;
-    let step = scene.next().await;
-    assert!(scene.ask("cancel_saga('app', 'job', '1')").await);
-    scene.until_saga("status = 'compensating'").await;
-    scene.act("skip 1 --step book");
-    scene.until_saga("status = 'compensated'").await;
-    step.answer(500, &[]);
-    scene.until_rows("SELECT id FROM malote.operation WHERE type IS NULL AND id LIKE '%:undo:%'", 1).await;
-    scene.until_rows("SELECT what FROM malote.parked", 0).await;
-    assert!(!scene.has_request());
+    for (n, succeeds) in [(1, false), (2, true)] {
+        scene.start_job(n).await;
+        let step = scene.next().await;
+        assert!(scene.ask(&format!("cancel_saga('app', 'job', '{n}')")).await);
+        scene.until_saga("status = 'compensating'").await;
+        scene.act(&format!("skip {n} --step book"));
+        scene.until_saga(&format!("status = 'compensated' AND key = '{n}'")).await;
+        if succeeds {
+            scene.reply_with(step, "book.done", r#"{"hold": 7}"#).await;
+        } else {
+            step.answer(500, &[]);
+        }
+        scene.until_rows("SELECT id FROM malote.operation WHERE type IS NULL AND id LIKE '%:undo:%'", n as usize).await;
+        scene.until_rows("SELECT what FROM malote.parked", 0).await;
+        scene.until_rows("SELECT kind FROM malote.incident WHERE kind = 'late-success'", succeeds.into()).await;
+        assert!(!scene.has_request());
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -356,6 +363,9 @@ async fn a_signal_counts_if_it_repeats_the_first_or_corrects_an_invalid_one() {
     scene.reply_with(call, "book.done", r#"{"hold": 7}"#).await;
     scene.until_saga("state LIKE '%ana%'").await;
     only_the_first_counts("applied").await;
+    // as before the migration of 0.7.0
+    scene.execute("UPDATE malote.saga_signal SET digest = NULL, envelope = NULL").await;
+    assert!(!scene.ask(r#"signal_saga('app', 'job', '1', 'yes', '{"note": "bob"}')"#).await);
 
     // as if an operator had sent the first
     scene.execute("DELETE FROM malote.saga_signal").await;

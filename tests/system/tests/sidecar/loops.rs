@@ -52,7 +52,7 @@ async fn elements_are_sent_in_order_and_wait_together_for_their_deferred_replies
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn no_loop_begins_while_a_process_of_an_earlier_release_may_run() {
+async fn loops_begin_and_resume_only_once_no_process_of_an_earlier_release_may_run() {
     let Some(scene) = Scene::start(&["--command", "book"]).await else { return };
     let until_built = async |times| {
         let built = async || scene.fleet.stderr(0).matches("coordinates job version 1").count();
@@ -60,16 +60,23 @@ async fn no_loop_begins_while_a_process_of_an_earlier_release_may_run() {
     };
     scene.migrate(&booking());
     until_built(1).await;
+    scene.start_rooms(3).await;
+    assert_eq!(scene.sent_elements(3).await, "1");
     // seen in the future, so that it does not expire on a slow machine
     scene.execute("INSERT INTO malote.setting (name, value) VALUES ('consumer:7@old;', 99999999999)").await;
     until_built(2).await;
     scene.start_rooms(1).await;
     assert_eq!(scene.sent_elements(1).await, "3");
+    // 0.6.0 applies the first element's reply, and sends no other
+    let stall = r#"UPDATE malote.saga SET changed_at = now() - interval '3 minutes', waits_until = NULL,
+        legs = jsonb_set(jsonb_set(legs::jsonb, '{0,state}', '{"is": "done"}'), '{0,doing,answer}', '"done"') WHERE key = '3'"#;
+    scene.execute(stall).await;
 
     scene.execute("DELETE FROM malote.setting WHERE name = 'consumer:7@old;'").await;
     until_built(3).await;
     scene.start_rooms(2).await;
     assert_eq!(scene.sent_elements(2).await, "1");
+    scene.until_saga(r#"key = '3' AND steps = '["book#1"]'"#).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

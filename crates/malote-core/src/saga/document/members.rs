@@ -22,6 +22,8 @@ pub(super) struct Member {
     pub default: Value,
     /// Whether it has no constant default: reading a state without it fails, or generates a new value each time.
     pub is_required: bool,
+    /// Whether it is within a value that its library does not validate. The libraries of 0.6.0 describe no such member.
+    pub is_unvalidated: bool,
 }
 
 impl Members {
@@ -48,8 +50,18 @@ impl Members {
         if self.is_empty() || other.is_empty() {
             return None;
         }
-        let is_in_only_one = |path: &str| self.0.contains_key(path) != other.0.contains_key(path);
-        self.paths().chain(other.paths()).find(|path| is_in_only_one(path))
+        let compares_unvalidated = self.has_unvalidated() && other.has_unvalidated();
+        let known = self.0.iter().chain(&other.0).filter(|(_, member)| compares_unvalidated || !member.is_unvalidated);
+        known.map(|(path, _)| path.as_str()).find(|path| self.0.contains_key(*path) != other.0.contains_key(*path))
+    }
+
+    /// Whether this describes members that were unknown when the same version was `stored`.
+    pub fn completes(&self, stored: &Self) -> bool {
+        (stored.is_empty() && !self.is_empty()) || (!stored.has_unvalidated() && self.has_unvalidated())
+    }
+
+    fn has_unvalidated(&self) -> bool {
+        self.0.values().any(|member| member.is_unvalidated)
     }
 
     /// The members of this version that `other` lacks, although it describes the object that they are in.

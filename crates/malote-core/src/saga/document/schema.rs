@@ -12,6 +12,9 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The most subschemas that are read. References can multiply them.
 const MAX_SUBSCHEMAS: usize = 50_000;
 const MAX_DEPTH: usize = 64;
+/// Like `anyOf`, for a value that a library does not validate, such as a sealed interface in Java. It is a keyword of its own, so that
+/// a version that was stored without it stays equal to itself, also for release 0.6.0.
+const VARIANTS: &str = "x-malote-variants";
 
 /// `None` if the schema is too large, since a partial list would make properties look removed.
 pub(super) fn properties(schema: &Value) -> Option<BTreeMap<String, Member>> {
@@ -27,6 +30,8 @@ struct Walk<'s> {
     root: &'s Value,
     /// The references being followed. Meeting one again ends a recursive type.
     open_references: Vec<&'s str>,
+    /// Whether the walk is within [`VARIANTS`].
+    is_unvalidated: bool,
     visited: usize,
     found: BTreeMap<String, Member>,
     types: BTreeMap<String, BTreeSet<&'s str>>,
@@ -34,8 +39,14 @@ struct Walk<'s> {
 
 impl<'s> Walk<'s> {
     fn over(root: &'s Value) -> Option<Self> {
-        let mut walk =
-            Self { root, open_references: Vec::new(), visited: 0, found: BTreeMap::new(), types: BTreeMap::new() };
+        let mut walk = Self {
+            root,
+            open_references: Vec::new(),
+            is_unvalidated: false,
+            visited: 0,
+            found: BTreeMap::new(),
+            types: BTreeMap::new(),
+        };
         walk.visit(root, "", 0);
         (walk.visited <= MAX_SUBSCHEMAS).then_some(walk)
     }
@@ -74,8 +85,10 @@ impl<'s> Walk<'s> {
 
     /// Only variants with properties are numbered, so that allowing null or text changes no path.
     fn visit_variants(&mut self, schema: &'s Value, path: &str, depth: usize) {
+        let was_unvalidated = self.is_unvalidated;
+        self.is_unvalidated |= schema[VARIANTS].is_array();
         let mut number = 1;
-        for variant in list(schema, "anyOf").chain(list(schema, "oneOf")) {
+        for variant in list(schema, "anyOf").chain(list(schema, "oneOf")).chain(list(schema, VARIANTS)) {
             let found_before = self.found.len();
             let variant_path = if number == 1 { path.to_owned() } else { format!("{path}[{number}]") };
             self.visit(variant, &variant_path, depth + 1);
@@ -83,6 +96,7 @@ impl<'s> Walk<'s> {
                 number += 1;
             }
         }
+        self.is_unvalidated = was_unvalidated;
     }
 
     /// Lists, maps and tuples all use `[]`.
@@ -103,7 +117,8 @@ impl<'s> Walk<'s> {
             let is_listed = list(schema, "required").any(|required| required == name);
             // a missing value is no error if there is a default
             let is_required = is_listed && property.get("default").is_none();
-            self.found.insert(property_path, Member { default: property["default"].clone(), is_required });
+            let default = property["default"].clone();
+            self.found.insert(property_path, Member { default, is_required, is_unvalidated: self.is_unvalidated });
         }
     }
 }

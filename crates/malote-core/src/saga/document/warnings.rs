@@ -1,14 +1,15 @@
 //! Warns of what may go wrong in a document that is valid.
 //!
 //! Suppose that an order's compensation "release" sends the ID from the reply to "reserve". That works until a
-//! reservation times out, and is compensated without a reply. Two other risks are reported: functions that run side by
-//! side and change what the others use, and a refusing signal after the pivot, the step from which a saga can no
-//! longer compensate.
+//! reservation times out, and is compensated without a reply. Three other risks are reported: functions that run side by
+//! side and change what the others use, a loop that runs once for equal elements, and a refusing signal after the pivot,
+//! the step from which a saga can no longer compensate.
 //!
 //! A function is a step that calls the saga's own service.
 
 use super::{
     Document,
+    json::Type,
     model::{Action, Model, Step},
     stale_reads::{Conflict, Conflicts, Kind},
     value::split_target,
@@ -24,6 +25,7 @@ impl Document {
         warnings.extend(model.stages.iter().flat_map(|stage| shared_fields(&stage.0)));
         warnings.extend(model.stages.iter().filter_map(|stage| mutual_reads(model, &stage.0)));
         warnings.extend(model.steps().flat_map(unreliable_reads));
+        warnings.extend(model.steps().filter_map(|step| merged_elements(model, step)));
         warnings.extend(late_refusals(model));
         warnings
     }
@@ -85,6 +87,19 @@ fn unreliable_reads(step: &Step) -> Vec<String> {
         }
     }
     warnings
+}
+
+/// Warns of a loop over a list whose elements are their own names. A repeated element is then one part.
+fn merged_elements(model: &Model, step: &Step) -> Option<String> {
+    let each = step.each.as_ref()?;
+    if !step.is_loop() || !each.takes_names() || model.type_of_path(&each.source) != Type::Array {
+        return None;
+    }
+    Some(format!(
+        "step {:?} runs only once for equal elements of `{}`. To run it for each, let its function take the element instead of \
+         mapping `part` to a field, or set `by_position` in a document",
+        step.name, each.source
+    ))
 }
 
 /// Warns of waits after the pivot that a signal can refuse. The refusal of an optional step does no harm.

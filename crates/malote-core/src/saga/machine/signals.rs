@@ -24,10 +24,11 @@ pub(in crate::saga) const SIGNAL: &str = "@signal";
 
 impl Leg {
     /// Whether a signal would still decide this wait. One that has missed its deadline blocks a saga that cannot turn back.
+    /// One whose signal could not be applied takes a correction.
     pub(in crate::saga) fn takes_signal(&self) -> bool {
         match &self.state {
             StepState::Refused { reason } => is_missed_signal(reason),
-            state => state.is_pending(),
+            state => state.is_pending() || self.has_reply_fault(),
         }
     }
 }

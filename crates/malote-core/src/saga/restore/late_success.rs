@@ -5,7 +5,8 @@
 //! as an incident, of one of two kinds.
 //!
 //! An *orphaned effect* has succeeded after it was refused or its saga had compensated, so nothing undoes it. A *late
-//! success* follows an operator's skip or abandonment, or the success of the same command at another service.
+//! success* follows an operator's skip or abandonment, or the success of the same command at another service. A
+//! function's success after the skip of its undo is one too.
 //!
 //! A *leg* is a step, or one part of a step. A *function* is a step that the saga's own service executes.
 
@@ -84,18 +85,20 @@ impl Case<'_> {
         // Whether a database restore has lost a saga with this ID, whose replies are read again.
         let follows_restore = self.known.lost.is_some();
         // Reading the history costs a statement, which the ordinary first reply to a command must not pay.
-        let is_ordinary = !is_answered && !is_abandoned && !follows_restore;
+        let settled_undo = if is_answered || is_abandoned { None } else { settled_undo(code, instance, operation) };
+        let is_ordinary = !is_answered && !is_abandoned && !follows_restore && settled_undo.is_none();
         if is_ordinary || outcome_of(code, reply) != Some(Answered::Done) {
             return Ok(());
         }
         let Some(EarlierSuccess { source, is_skipped, other_source }) = &self.facts.earlier_success else {
             // This code has no I/O. The caller loads the history, and calls again.
-            return Err(Stop::Needs(history_of(code, reply, envelope)));
+            return Err(Stop::Needs(history_of(code, settled_undo.as_ref().unwrap_or(operation), reply, envelope)));
         };
         // If the lost saga had been abandoned too (`had_decided`), the repeated abandonment has its own incident.
         let follows_abandonment = is_abandoned && !is_answered && !self.known.had_decided(&Decided::Abandon);
         let after = match other_source {
             Some(other) => format!("{other} had executed it too, unless that is its former name"),
+            None if *is_skipped && settled_undo.is_some() => "an operator had skipped its undo".into(),
             None if *is_skipped => "an operator had skipped it".into(),
             None if follows_abandonment => "an operator had abandoned its saga".into(),
             None => return Ok(()),
@@ -109,12 +112,22 @@ impl Case<'_> {
     }
 }
 
-/// Asks what the saga's history has of a reply's operation.
-fn history_of(code: &dyn ErasedSaga, reply: &Reply, envelope: &Envelope) -> Fact {
+/// The undo of a function's call, if it counts as done. Only the history shows whether it has run or was skipped. A
+/// skipped undo of a command to another service still runs, and so needs no report.
+fn settled_undo(code: &dyn ErasedSaga, instance: &Stored, call: &OperationId) -> Option<OperationId> {
+    let undo = instance.leg(&call.leg)?.asking(Direction::Undo)?;
+    if undo.answer != Some(Answered::Done) || !code.is_function(&call.leg.step) {
+        return None;
+    }
+    Some(OperationId { direction: Direction::Undo, attempt: undo.attempt, ..call.clone() })
+}
+
+/// Asks what the saga's history has of an operation.
+fn history_of(code: &dyn ErasedSaga, operation: &OperationId, reply: &Reply, envelope: &Envelope) -> Fact {
     // A reply that arrived before the saga had sent its command is in the history as ignored, under its type alone.
     // That entry can be used only if the type answers no other command.
     let early_prefix = if answers_one_command(code, &reply.kind) { Some(ignored_prefix(&reply.kind)) } else { None };
-    Fact::EarlierSuccess { operation: Box::new(reply.operation.clone()), reply: Identity::of(envelope), early_prefix }
+    Fact::EarlierSuccess { operation: Box::new(operation.clone()), reply: Identity::of(envelope), early_prefix }
 }
 
 fn answers_one_command(code: &dyn ErasedSaga, kind: &str) -> bool {

@@ -144,17 +144,28 @@ fn an_undo_gets_its_element_although_the_version_of_an_upgrade_changes_the_list(
 
 #[test]
 fn an_upgrade_adds_an_undo_to_a_loop_only_until_its_list_has_changed() {
-    let steps = format!("{{{LOOP},OPTION}},{{SEND,'name':'b','done':['list']}},{{'send':'do','pivot':true}}");
-    let old = document(&steps.replace("OPTION", "'nothing_to_undo':true"));
-    let new = second_version(&document(&steps.replace("OPTION", UNDO)));
-    let mut run = Run::start(&old, STATE);
-    for _ in 0..3 {
-        run.reply("did", "{}");
+    let by_step = ("{SEND,'name':'b','done':['list']}", &[("did", "{'list':['z']}")][..]);
+    let by_undo = (
+        "{'name':'b','send':'do','undo':[{'send':'undo','done':['list']}]}",
+        &[("did", "{}"), ("no", "{}"), ("undone", "{'list':['z']}")][..],
+    );
+    // its undo keeps the saga from ending
+    let first = "{'name':'first','send':'do','undo':[{'send':'undo'}]}";
+    for (changer, replies) in [by_step, by_undo] {
+        let steps = format!("{first},{{{LOOP},OPTION}},{changer},{{'send':'do','pivot':true}}");
+        let old = document(&steps.replace("OPTION", "'nothing_to_undo':true"));
+        let new = second_version(&document(&steps.replace("OPTION", UNDO)));
+        let mut run = Run::start(&old, STATE);
+        for _ in 0..4 {
+            run.reply("did", "{}");
+        }
+        assert!(Upgrade::new(&old, &new).apply(&run.instance).is_ok());
+        for (kind, payload) in replies {
+            run.reply(kind, payload);
+        }
+        let refusal = Upgrade::new(&old, &new).apply(&run.instance).unwrap_err();
+        assert!(refusal.contains("needs the former elements"), "{refusal}");
     }
-    assert!(Upgrade::new(&old, &new).apply(&run.instance).is_ok());
-    run.reply("did", "{'list':['z']}");
-    let refusal = Upgrade::new(&old, &new).apply(&run.instance).unwrap_err();
-    assert!(refusal.contains("needs the former elements"), "{refusal}");
 }
 
 #[test]

@@ -1,3 +1,4 @@
+mod descriptions;
 mod exemptions;
 mod idempotency_keys;
 mod loops;

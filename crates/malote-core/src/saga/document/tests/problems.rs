@@ -165,6 +165,11 @@ fn risks_are_warnings_and_their_safe_forms_are_not() {
         (parallel("'done':['n']"), parallel("'done':['x']"), "all change `state.n`"),
         (reading("'fields':['n'],'done':['flag']"), reading("'done':['flag']"), "reads `state.flag`"),
         (undone(""), undone(",'stuck_on_failure':true"), "`state.x` comes from the step's reply"),
+        (
+            function("a", "'each':{'in':'state.list'}"),
+            function("a", "'each':{'in':'state.list','by_position':true}"),
+            "only once for equal elements of `state.list`",
+        ),
         (wait(""), wait(",'optional':true"), "nay makes the saga stuck"),
     ] {
         let (warnings, problems) = (document(&risky).warnings(), document(&risky).problems());

@@ -105,6 +105,11 @@ fn neither_an_unrelated_field_nor_a_zero_hides_a_renamed_value() {
     run.reply("held", "{}");
     run.feed(Input::signal(uuid::Uuid::nil(), "yes", json("{'amount':0}").into(), None));
     run.assert_stuck("it has `reply.amount`");
+    run.feed(Input::signal(uuid::Uuid::nil(), "yes", json("{'amount':0,'cents':0}").into(), None));
+    assert_eq!(
+        (run.instance.status, &*run.sent.last().unwrap().address.operation.leg.step),
+        (Status::Running, "charge")
+    );
 }
 
 #[test]

@@ -161,7 +161,12 @@ impl Upgrade<'_> {
     pub(super) fn check_elements(&self, (stage, old): Placed<'_>, new: &Step, instance: &Instance<State>) -> Check {
         let Some(list) = old.each.as_ref().and_then(|each| each.source.field()) else { return Ok(()) };
         let has_run = |step: &Step| legs_of(step, &instance.legs).any(|leg| leg.doing.answer.is_some());
-        let has_changed = self.from.placed_steps().any(|(at, step)| at > stage && step.writes(list) && has_run(step));
+        let has_run_undo = |step: &Step| {
+            legs_of(step, &instance.legs).filter_map(|leg| leg.asking(Direction::Undo)).any(|undo| undo.asks > 0)
+        };
+        let has_set_list =
+            |step: &Step| (step.writes(list) && has_run(step)) || (step.undo_writes(list) && has_run_undo(step));
+        let has_changed = self.from.placed_steps().any(|(at, step)| at > stage && has_set_list(step));
         if new.undo_reads_part() && has_run(old) && has_changed && !keeps_elements(self.from, (stage, old)) {
             return Err(format!(
                 "it has changed `{list}` since the step {:?}, whose undo needs the former elements in version {}",

@@ -59,6 +59,9 @@ public interface Malote {
    */
   <S> SagaBuilder<S> saga(String name, int version, Class<S> state, String key);
 
-  /** The service's types, schemas and sagas: the content of the declaration file that {@code malote check} reads. */
+  /**
+   * The service's types, schemas and sagas. The file that {@code malote declaration} writes also describes the sagas' nested
+   * fields and undos.
+   */
   String declaration();
 }

@@ -217,7 +217,10 @@ public final class SagaBuilder<S> extends StepOptions<SagaBuilder<S>> {
     return this;
   }
 
-  /** Sends the last step once for each element, which its fields read as {@link SagaPath#part}. */
+  /**
+   * Sends the last step once for each distinct element, which its fields read as {@link SagaPath#part}. To run a function
+   * for repeated elements too, use {@link #stepForEach}.
+   */
   public SagaBuilder<S> forEach(SagaPath list) {
     target("forEach", Kind.COMMAND, Kind.FUNCTION).each = list.toString();
     return this;

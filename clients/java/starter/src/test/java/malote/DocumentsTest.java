@@ -6,11 +6,13 @@ import static malote.SagaPath.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,6 +27,9 @@ import malote.test.Scenario;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.annotation.JsonDeserialize;
+import tools.jackson.databind.annotation.JsonSerialize;
+import tools.jackson.databind.ser.std.ToStringSerializer;
 
 /** The builder's documents, and their scenarios. */
 class DocumentsTest {
@@ -259,6 +264,28 @@ class DocumentsTest {
     assertThat(declaration.at("/saga_states/cart/1/x-malote-undos")).isEqualTo(json.parse("[\"cart.hold.undo\"]"));
     assertThat(service.declaration()).doesNotContain("saga_states");
     assertThatThrownBy(this::trip).hasMessageContaining("built after the start");
+  }
+
+  @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
+  sealed interface Payment permits Card, Split {}
+
+  record Card(long cents, Line line) implements Payment {}
+
+  record Split(List<Payment> parts) implements Payment {}
+
+  @Test
+  void aStatesSchemaHasTheFieldsWithinValuesThatAreNotValidated() {
+    record Till(String id, @Nullable Payment payment, @JsonDeserialize(as = ArrayList.class) List<Line> lines,
+        @JsonSerialize(using = ToStringSerializer.class) Line text, Object any) {}
+
+    var line = "{'properties': {'sku': {}}}";
+    var expected = """
+        {'id': {'type': 'string'}, 'text': {}, 'any': {}, 'lines': {'x-malote-variants': [{'items': {'anyOf': [LINE]}}]},
+         'payment': {'x-malote-variants': [{'properties': {'cents': {}, 'line': {'anyOf': [LINE]}}}, {'properties': {'parts': {}}}]}}""";
+    var shape = json.shape(Till.class);
+    assertThat(json.tree(shape.stateSchema().get("properties")))
+        .isEqualTo(json.parse(expected.replace("LINE", line).replace('\'', '"')));
+    assertThat(shape.schema(true).toString()).doesNotContain("variants");
   }
 
   @Test

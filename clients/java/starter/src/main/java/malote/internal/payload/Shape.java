@@ -35,6 +35,11 @@ public final class Shape {
   Collection<String> values;
   /** Set for an array or a map. */
   Field element;
+  /** Set for the kind "any": see {@link Variants}. */
+  List<Map<String, Object>> variants = List.of();
+
+  /** What a schema describes. A saga's state is read, and also has the variants. */
+  private enum Use { WRITE, READ, STATE }
 
   Shape(Class<?> type) { this.type = type; }
 
@@ -49,7 +54,8 @@ public final class Shape {
   public boolean isRecord() { return kind.equals("object") && element == null; }
 
   public boolean hasNestedFields() {
-    return fields.values().stream().anyMatch(field -> field.shape.isRecord() || field.shape.element != null);
+    return fields.values().stream().map(Field::shape)
+        .anyMatch(shape -> shape.isRecord() || shape.element != null || !shape.variants.isEmpty());
   }
 
   /** Whether a value of this shape sets all of the target, and fits it. */
@@ -78,43 +84,50 @@ public final class Shape {
   }
 
   /** Allows added fields. {@code isRead} selects what is accepted, instead of what is written. */
-  public Map<String, Object> schema(boolean isRead) {
+  public Map<String, Object> schema(boolean isRead) { return schema(isRead ? Use.READ : Use.WRITE); }
+
+  /** The schema by which the versions of a saga's state are compared. */
+  public Map<String, Object> stateSchema() { return schema(Use.STATE); }
+
+  private Map<String, Object> schema(Use use) {
     var recursive = new ArrayList<Shape>();
-    var root = schema(isRead, new ArrayList<>(), recursive);
+    var root = schema(use, new ArrayList<>(), recursive);
     var definitions = new TreeMap<String, Object>();
     // a definition may add others
     for (int i = 0; i < recursive.size(); i++) {
-      definitions.put("type" + i, recursive.get(i).schema(isRead, new ArrayList<>(), recursive));
+      definitions.put("type" + i, recursive.get(i).schema(use, new ArrayList<>(), recursive));
     }
     root.putAll(Members.of("$defs", definitions));
     return root;
   }
 
-  private Map<String, Object> schema(boolean isRead, List<Shape> outer, List<Shape> recursive) {
-    if (kind.equals("any")) return Members.of();
+  private Map<String, Object> schema(Use use, List<Shape> outer, List<Shape> recursive) {
+    if (kind.equals("any")) return use == Use.STATE ? Members.of("x-malote-variants", variants) : Members.of();
     if (outer.contains(this)) {
       if (!recursive.contains(this)) recursive.add(this);
       return Members.of("$ref", "#/$defs/type" + recursive.indexOf(this));
     }
-    var types = isRead && type == BigDecimal.class ? List.of("string", "number") : kind;
+    var types = use != Use.WRITE && type == BigDecimal.class ? List.of("string", "number") : kind;
     var schema = Members.of("type", types, "format", format, "enum", values);
     outer.add(this);
     if (element != null) {
-      schema.put(kind.equals("array") ? "items" : "additionalProperties", schema(element, isRead, outer, recursive));
+      schema.put(kind.equals("array") ? "items" : "additionalProperties", schema(element, use, outer, recursive));
     } else if (isRecord()) {
       var properties = new TreeMap<String, Object>();
-      fields.forEach((name, field) -> properties.put(name, schema(field, isRead, outer, recursive)));
+      fields.forEach((name, field) -> properties.put(name, schema(field, use, outer, recursive)));
       schema.put("properties", properties);
       schema.put("required", fields.values().stream()
-          .filter(field -> !field.isNullable && !(isRead && field.hasDefault)).map(Field::name).sorted().toList());
+          .filter(field -> !field.isNullable && (use == Use.WRITE || !field.hasDefault)).map(Field::name).sorted()
+          .toList());
     }
     outer.remove(this);
     return schema;
   }
 
-  private static Map<String, Object> schema(Field field, boolean isRead, List<Shape> outer, List<Shape> recursive) {
-    var schema = field.shape.schema(isRead, outer, recursive);
-    if (schema.isEmpty() || !(field.isNullable || isRead && field.hasDefault)) return schema;
+  private static Map<String, Object> schema(Field field, Use use, List<Shape> outer, List<Shape> recursive) {
+    var schema = field.shape.schema(use, outer, recursive);
+    var allowsNull = field.isNullable || use != Use.WRITE && field.hasDefault;
+    if (field.shape.kind.equals("any") || !allowsNull) return schema;
     if (schema.containsKey("$ref")) return Members.of("anyOf", List.of(schema, Map.of("type", "null")));
     schema.put("type", plus(schema.get("type"), "null"));
     schema.computeIfPresent("enum", (name, values) -> plus(values, null));

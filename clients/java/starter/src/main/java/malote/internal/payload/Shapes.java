@@ -4,6 +4,7 @@ import static malote.internal.Failure.require;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.lang.annotation.Annotation;
@@ -93,6 +94,7 @@ final class Shapes {
             + (type.isAbstract() ? "a record, or add @JsonTypeInfo" : "OffsetDateTime or Instant"));
       }
     }
+    if (shape.kind.equals("any")) shape.variants = new Variants(mapper).of(type, null);
     return shape;
   }
 
@@ -117,11 +119,23 @@ final class Shapes {
               || annotations.stream().anyMatch(it -> it.annotationType().getSimpleName().equals("Nullable"));
       var aliases = new ArrayList<>(List.of(property.getName()));
       property.findAliases().stream().map(PropertyName::getSimpleName).forEach(aliases::add);
-      var content = hasOwnEncoding(annotations.stream()) ? new Shape(own.getRawClass()) : of(own);
+      var content = hasOwnEncoding(annotations.stream()) ? unvalidated(own, annotations) : of(own);
       if (inKotlin != null && inKotlin.hasNullElements && content.element != null) content = content.withNullElements();
       shape.fields.put(property.getName(),
           new Shape.Field(property.getName(), content, isNullable, inKotlin != null && inKotlin.hasDefault, aliases));
     }
+  }
+
+  /** The shape of a field that has an encoding of its own. */
+  private Shape unvalidated(JavaType type, List<Annotation> annotations) {
+    var shape = new Shape(type.getRawClass());
+    if (!Variants.hasSerializer(find(JsonSerialize.class, annotations)))
+      shape.variants = new Variants(mapper).of(type, find(JsonSubTypes.class, annotations));
+    return shape;
+  }
+
+  private static <A extends Annotation> A find(Class<A> kind, List<Annotation> annotations) {
+    return annotations.stream().filter(kind::isInstance).map(kind::cast).findFirst().orElse(null);
   }
 
   /** Refuses the classes that are sure to lose values. {@link UnsetFields} finds the others when they do. */

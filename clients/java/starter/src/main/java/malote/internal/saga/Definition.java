@@ -29,7 +29,7 @@ public final class Definition {
     var definition = new Definition(draft, json);
     definition.document = new Compiler(definition, json).document();
     var state = json.shape(draft.state);
-    definition.nestedSchema = !definition.functions.isEmpty() && state.hasNestedFields() ? state.schema(true) : null;
+    definition.nestedSchema = !definition.functions.isEmpty() && state.hasNestedFields() ? state.stateSchema() : null;
     return definition;
   }
 

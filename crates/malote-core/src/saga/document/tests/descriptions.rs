@@ -1,0 +1,43 @@
+//! What a library says of a version beside its document, in `saga_states`.
+
+use super::versions::first;
+use crate::saga::document::{Deployed, Document};
+use serde_json::{Value, json};
+
+/// A version whose `charge` reads `lines`, with this schema for a line's `payment`.
+fn with_payment(version: u32, payment: Value) -> Document {
+    let mut document = first();
+    (document["version"], document["state"]["lines"]) = (version.into(), "array?".into());
+    document["steps"][2]["fields"] = json!(["lines?"]);
+    let line = json!({"properties": {"payment": payment}});
+    let declared = Document::parse_all(&json!({"sagas": [document]}).to_string()).unwrap().remove(0);
+    declared.with_state_schema(json!({"properties": {"lines": {"items": line}}}))
+}
+
+fn card_or_gift(amount: &str) -> Value {
+    json!({"x-malote-variants": [{"properties": {amount: {}}}, {"properties": {"code": {}}}]})
+}
+
+#[test]
+fn the_fields_of_unvalidated_variants_are_compared_if_both_versions_describe_them() {
+    let old = with_payment(1, card_or_gift("cents"));
+    for (amount, is_renamed) in [("cents", false), ("amount", true)] {
+        let new = with_payment(2, card_or_gift(amount));
+        assert_eq!(old.members().difference(new.members()).is_some(), is_renamed);
+        assert_eq!(!Deployed::new(&[new], []).hazards(&old, &[]).is_empty(), is_renamed);
+    }
+    let of_earlier_library = with_payment(1, json!({}));
+    assert_eq!(of_earlier_library.members().difference(old.members()), None);
+    assert!(old.members().completes(of_earlier_library.members()));
+    assert!(!of_earlier_library.members().completes(old.members()));
+}
+
+#[test]
+fn a_declaration_without_descriptions_is_reported() {
+    let old = with_payment(1, json!({}));
+    let new = with_payment(2, json!({}));
+    for (declared, is_reported) in [(new.clone(), false), (new.with_state_schema(Value::Null), true)] {
+        let warnings = Deployed::new(&[declared], []).warnings(&old, &[].into());
+        assert_eq!(warnings.concat().contains("`malote declaration`"), is_reported, "{warnings:?}");
+    }
+}
