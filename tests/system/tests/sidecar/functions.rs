@@ -148,9 +148,11 @@ async fn an_effect_whose_undo_is_skipped_is_not_called_again_and_its_success_is_
     scene.fleet.ready(0).await;
     for (n, succeeds) in [(1, false), (2, true)] {
         scene.start_job(n).await;
+        // the undo is parked behind the retry
+        scene.next().await.answer(500, &[]);
         let step = scene.next().await;
         assert!(scene.ask(&format!("cancel_saga('app', 'job', '{n}')")).await);
-        scene.until_saga("status = 'compensating'").await;
+        scene.until_rows("SELECT what FROM malote.parked", 2).await;
         scene.act(&format!("skip {n} --step book"));
         scene.until_saga(&format!("status = 'compensated' AND key = '{n}'")).await;
         if succeeds {
