@@ -89,6 +89,24 @@ func TestEachVersionListsItsRealUndos(t *testing.T) {
 	}
 }
 
+type decodedLine struct{ Cents int }
+
+func (*decodedLine) UnmarshalJSON([]byte) error { return nil }
+
+func TestAStructWithItsOwnEncodingIsDescribedAsOpaque(t *testing.T) {
+	s := New[any]("shop", nil, InsecureSkipVerify())
+	addState[stateWith[[]decodedLine]](s, 1)
+	var schema struct {
+		Properties map[string]struct{ Items map[string]any }
+	}
+	if err := json.Unmarshal(statesOf(t, s)["cart"]["1"], &schema); err != nil {
+		t.Fatal(err)
+	}
+	if items := schema.Properties["value"].Items; items == nil || len(items) > 0 {
+		t.Fatal(schema)
+	}
+}
+
 func TestAFlatStateOrASagaWithoutFunctionsIsNotDescribed(t *testing.T) {
 	type endless []endless
 	s := New[any]("shop", nil, InsecureSkipVerify())

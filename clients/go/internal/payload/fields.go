@@ -24,7 +24,7 @@ func (c *Codec) Fields() (fields []Field, ok bool) {
 	return fields, c.kind == "object"
 }
 
-// HasNestedFields reports whether a field of the struct leads to a struct with fields.
+// HasNestedFields reports whether a field of the struct leads to a struct with fields, or with its own encoding.
 func (c *Codec) HasNestedFields() bool {
 	return slices.ContainsFunc(c.fields, func(f field) bool {
 		var seen []*Codec
@@ -32,7 +32,8 @@ func (c *Codec) HasNestedFields() bool {
 		for inner.elem != nil && !slices.Contains(seen, inner) {
 			seen, inner = append(seen, inner), inner.elem
 		}
-		return len(inner.fields) > 0
+		isOpaqueStruct := inner.kind == "" && inner.goType.Kind() == reflect.Struct
+		return len(inner.fields) > 0 || isOpaqueStruct
 	})
 }
 

@@ -1015,12 +1015,16 @@ $$;
 -- counted: +1 for each time in `stored`, and -1 in `given`. The sum is positive if `given` lacks the field, and negative if it adds it.
 -- `is_lower`: the application also defines a higher version of this saga. The two may share nested types in its code, so a field that was
 -- added for the higher one appears in this one too, and is tolerated.
+-- `x-malote-variants` counts as a union only if both have it, since the libraries of 0.6.0 do not write it.
 -- JIT is off, because the planner's high estimates for schema_fields() would start the compiler.
 CREATE OR REPLACE FUNCTION malote.member_difference(stored jsonb, given jsonb, is_lower boolean) RETURNS text
 LANGUAGE plpgsql IMMUTABLE STRICT SET jit = off AS $$
 BEGIN
     IF stored = given THEN
         RETURN NULL;
+    ELSIF strpos(stored::text, '"x-malote-variants":') > 0 AND strpos(given::text, '"x-malote-variants":') > 0 THEN
+        stored := replace(stored::text, '"x-malote-variants":', '"anyOf":');
+        given := replace(given::text, '"x-malote-variants":', '"anyOf":');
     END IF;
     RETURN (SELECT path FROM (VALUES (stored, 1), (given, -1)) AS schemas (root, sign), malote.schema_fields(root) AS path
              WHERE path ~ '[.[]' GROUP BY path HAVING sum(sign) > 0 OR (sum(sign) < 0 AND NOT is_lower) ORDER BY path LIMIT 1);
@@ -1175,6 +1179,7 @@ $$;
 -- Whether an unfinished saga can still use a signal of this type, or has used one. It follows saga/machine/signals.rs in malote-core.
 -- A *leg* has the progress of a step, and a saga's heading is 'do' until it begins to compensate. The cases are, in order:
 --   * a signal has come before the saga reached the wait: only its repetition counts;
+--   * a valid signal conflicts with a parallel function, which an operator must repair: none counts;
 --   * the wait is open: it counts if the saga goes forward, and has not left the step out;
 --   * the wait has missed its deadline: it counts if the saga is stuck there, and has not turned back;
 --   * the wait has had its signal: only a repetition counts.
@@ -1184,6 +1189,7 @@ CREATE OR REPLACE FUNCTION malote.accepts_signal(instance malote.saga, type text
 LANGUAGE sql STABLE AS $$
     SELECT coalesce((
         SELECT CASE WHEN leg ->> 'id' <> step ->> 'name' THEN leg #>> '{doing,sent,kind}' = $2
+                    WHEN starts_with(leg #>> '{state,reason}', 'cannot apply the reply: a function that ran beside') THEN false
                     WHEN leg #>> '{doing,answer}' IS NULL THEN instance.heading = 'do' AND leg #>> '{state,is}' <> 'left_out'
                     WHEN starts_with(leg #>> '{state,reason}', 'no signal within ') THEN instance.heading = 'do'
                     ELSE step #>> ARRAY['asks', leg #>> '{doing,answer}', 'type'] IS NOT DISTINCT FROM $2 END

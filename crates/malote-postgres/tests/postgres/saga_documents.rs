@@ -211,6 +211,13 @@ async fn a_start_compares_the_nested_fields_also_after_a_rollback() {
     };
     assert_eq!(db.run(&lower(json!({"price": {}, "tax": {}}))).await, "f");
     db.fails(&lower(json!({"amount": {}})), "nested field tags.price").await;
+
+    let variants = |name: &str| json!({"properties": {"tags": {"x-malote-variants": [{"properties": {name: {}}}]}}});
+    for (stored, expected) in [(variants("price"), "tags.amount"), (json!({"properties": {"tags": {}}}), "none")] {
+        let compare =
+            format!("SELECT coalesce(malote.member_difference('{stored}', '{}', false), 'none')", variants("amount"));
+        assert_eq!(db.run(&compare).await, expected);
+    }
 }
 
 #[tokio::test]

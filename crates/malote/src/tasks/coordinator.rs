@@ -82,7 +82,7 @@ async fn load_if_changed<S: ServiceStore>(
             "a process of a release before 0.7.0 may still run, so steps with `each` send all their elements at once until it has stopped");
         documents = documents.into_iter().map(Document::beside_earlier_coordinator).collect();
     } else {
-        for document in documents.iter().filter(|document| document.has_loop()) {
+        for document in &documents {
             stalled_loops::resume(&sidecar.store, document).await?;
         }
     }

@@ -67,8 +67,8 @@ async fn loops_begin_and_resume_only_once_no_process_of_an_earlier_release_may_r
     until_built(2).await;
     scene.start_rooms(1).await;
     assert_eq!(scene.sent_elements(1).await, "3");
-    // 0.6.0 applies the first element's reply, and sends no other
-    let stall = r#"UPDATE malote.saga SET changed_at = now() - interval '3 minutes', waits_until = NULL,
+    // 0.6.0 applies the first element's reply, and sends no other; a parallel wait may have a distant deadline
+    let stall = r#"UPDATE malote.saga SET waits_until = now() + interval '7 days',
         legs = jsonb_set(jsonb_set(legs::jsonb, '{0,state}', '{"is": "done"}'), '{0,doing,answer}', '"done"') WHERE key = '3'"#;
     scene.execute(stall).await;
 

@@ -269,6 +269,16 @@ impl Operator<'_> {
         Ok(rows.map(|row| (row.saga.id, SagaName { definition: row.saga.definition, key: row.key })).collect())
     }
 
+    /// Returns those of these sagas whose loop release 0.6.0 has not continued.
+    pub async fn stalled_loops(self, ids: &[Uuid]) -> Result<Vec<Uuid>, StoreError> {
+        let mut stalled = Vec::new();
+        for batch in ids.chunks(HISTORY_BATCH) {
+            let rows = self.sagas_by_id(batch).await?.into_iter();
+            stalled.extend(rows.filter(|row| row.saga.stalled_part().is_some()).map(|row| row.saga.id));
+        }
+        Ok(stalled)
+    }
+
     /// Returns the business key of a saga.
     pub async fn saga_key(self, id: Uuid) -> Result<Option<String>, StoreError> {
         Ok(self.sagas_by_id(&[id]).await?.pop().and_then(|row| row.key))

@@ -59,12 +59,8 @@ impl Deployed {
         }
         warnings.extend(self.changed_undos(document));
         warnings.extend(self.uncompared_fields(document));
-        if today.version() > document.version() && today.lacks_description_of(document) {
-            warnings.push(format!(
-                "their nested fields and undos are not compared, because the declaration does not describe those of version {}; \
-                 write its file with `malote declaration`",
-                today.version()
-            ));
+        if today.version() > document.version() {
+            warnings.extend(self.uncompared_values(document, today));
         }
         warnings
     }
@@ -119,28 +115,6 @@ impl Deployed {
             ));
         }
         warnings
-    }
-
-    /// The fields whose members, such as `lines[].price`, another version describes, and `document` does not.
-    fn uncompared_fields(&self, document: &Document) -> Vec<String> {
-        let mut fields = BTreeSet::new();
-        for declared in self.versions_of(document.name()) {
-            fields.extend(document.members.undescribed(&declared.members));
-        }
-        fields.retain(|field| document.model.state.contains_key(*field));
-        let describe =
-            |field| format!("the fields within `{field}` are not compared, because this version has stored none");
-        fields.into_iter().map(describe).collect()
-    }
-}
-
-impl Document {
-    /// Whether it has come without `saga_states`, although it has kept a field or an undo that is described for the `stored` version.
-    fn lacks_description_of(&self, stored: &Self) -> bool {
-        let keeps_members = stored.members.paths().any(|member| self.model.state.contains_key(field_of(member)));
-        let keeps_undos =
-            stored.real_undos().is_some() && self.model.steps().any(|step| step.is_function() && !step.undo.is_empty());
-        self.members.is_empty() && self.real_undos().is_none() && (keeps_members || keeps_undos)
     }
 }
 

@@ -5,11 +5,11 @@
 //! To catch this, each version also has the JSON Schema of its state, from which `schema.rs` lists the paths.
 //!
 //! A *field* is at the top of the state (`lines`), and a *member* is nested in one (`lines[].price`). A version may
-//! have no schema, or describe only some objects. What is unknown never counts as a difference.
+//! have no schema, or describe only some objects. What is unknown never counts as a difference, but the check warns of it.
 
 use super::{Document, State, schema};
 use serde_json::Value;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The members of one version's state, by their paths. In a path, `[]` stands for every element of an array or entry of
 /// a map, and `[2]` for the second type of object in a union.
@@ -101,6 +101,14 @@ impl Members {
     }
 }
 
+/// The field or member that holds the value at a path: `lines` for `lines[][2]`.
+fn holder_of(path: &str) -> &str {
+    match path.strip_suffix(']').and_then(|path| path.rsplit_once('[')) {
+        Some((outer, _)) => holder_of(outer),
+        None => path,
+    }
+}
+
 /// The state's field that a member is in.
 pub(super) fn field_of(member: &str) -> &str {
     member.split(['.', '[']).next().unwrap_or_default()
@@ -134,6 +142,22 @@ impl Document {
     /// The JSON Schema that its members are from; null if there is none.
     pub fn state_schema(&self) -> &Value {
         &self.state_schema
+    }
+
+    /// The fields and members of both versions within which a change could go unnoticed: either version does not describe their
+    /// content, or has an object there that the other lacks. That is also the case if a union has gained or lost a type.
+    pub(super) fn incomparable_with(&self, other: &Self) -> BTreeSet<String> {
+        let mut paths = Vec::new();
+        for (own, other) in [(self, other), (other, self)] {
+            paths.extend(schema::opaque(&own.state_schema));
+            let unmatched = own.members.paths().filter(|member| !other.members.describes_parent(member));
+            paths.extend(unmatched.filter_map(|member| Some(member.rsplit_once('.')?.0.to_owned())));
+        }
+        let has = |document: &Self, path: &str| {
+            document.model.state.contains_key(path) || document.members.get(path).is_some()
+        };
+        let holders = paths.iter().map(|path| holder_of(path));
+        holders.filter(|path| has(self, path) && has(other, path)).map(str::to_owned).collect()
     }
 
     pub fn with_state_schema(self, schema: Value) -> Self {

@@ -53,6 +53,7 @@ mod state;
 #[cfg(test)]
 mod tests;
 mod time;
+mod uncompared;
 mod undo_order;
 mod undos;
 mod upgrade;
@@ -218,6 +219,11 @@ impl Document {
     /// Whether a function runs for each element of a list.
     pub fn has_loop(&self) -> bool {
         self.model.steps().any(Step::is_loop)
+    }
+
+    /// The names of the steps that are loops.
+    pub fn loops(&self) -> impl Iterator<Item = &str> {
+        self.model.steps().filter(|step| step.is_loop()).map(|step| step.name.as_str())
     }
 
     /// Whether a loop's undo needs its element after the list has changed. Releases before 0.7.0 would read the changed list.

@@ -159,10 +159,13 @@ impl Model {
         self.find(&step.name).map_or(&[], |(stage, _)| &self.stages[stage].0)
     }
 
-    /// Whether a step's replies are checked against what has changed since its request. Commands among themselves are not.
+    /// Whether a step's replies are checked against what has changed since its request. Commands among themselves are not. A wait
+    /// reads only what its condition compares.
     pub fn is_checked_for_conflicts(&self, step: &Step) -> bool {
         let is_beside_other_kind = step.is_command() && !self.stage_of(step).iter().all(Step::is_command);
-        self.is_concurrent(step) && (step.is_function() || is_beside_other_kind)
+        let is_tested_beside_function =
+            step.compares().next().is_some() && self.stage_of(step).iter().any(Step::is_function);
+        self.is_concurrent(step) && (step.is_function() || is_beside_other_kind || is_tested_beside_function)
     }
 
     /// The updates of this stage and the later ones, including their compensations.

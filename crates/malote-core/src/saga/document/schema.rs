@@ -26,6 +26,11 @@ pub(super) fn types(schema: &Value) -> BTreeMap<String, BTreeSet<&str>> {
     Walk::over(schema).map(|walk| walk.types).unwrap_or_default()
 }
 
+/// The paths of the values whose content the schema does not describe, such as `lines[].pay`.
+pub(super) fn opaque(schema: &Value) -> BTreeSet<String> {
+    Walk::over(schema).map(|walk| walk.opaque).unwrap_or_default()
+}
+
 struct Walk<'s> {
     root: &'s Value,
     /// The references being followed. Meeting one again ends a recursive type.
@@ -35,6 +40,7 @@ struct Walk<'s> {
     visited: usize,
     found: BTreeMap<String, Member>,
     types: BTreeMap<String, BTreeSet<&'s str>>,
+    opaque: BTreeSet<String>,
 }
 
 impl<'s> Walk<'s> {
@@ -46,6 +52,7 @@ impl<'s> Walk<'s> {
             visited: 0,
             found: BTreeMap::new(),
             types: BTreeMap::new(),
+            opaque: BTreeSet::new(),
         };
         walk.visit(root, "", 0);
         (walk.visited <= MAX_SUBSCHEMAS).then_some(walk)
@@ -62,6 +69,9 @@ impl<'s> Walk<'s> {
         }
         for kind in list(schema, "type").chain([&schema["type"]]).filter_map(Value::as_str) {
             self.types.entry(without_variant(path).to_owned()).or_default().insert(kind);
+        }
+        if !path.is_empty() && !describes_content(schema) {
+            self.opaque.insert(path.to_owned());
         }
         self.follow_reference(schema, path, depth);
         for part in list(schema, "allOf") {
@@ -101,7 +111,10 @@ impl<'s> Walk<'s> {
 
     /// Lists, maps and tuples all use `[]`.
     fn visit_elements(&mut self, schema: &'s Value, path: &str, depth: usize) {
-        let uniform = [&schema["items"], &schema["additionalProperties"]];
+        // an object with properties may allow further ones, which no function reads
+        let further = &schema["additionalProperties"];
+        let is_open_record = schema["properties"].is_object() && !describes_content(further);
+        let uniform = [&schema["items"], if is_open_record { &Value::Null } else { further }];
         let by_pattern = schema["patternProperties"].as_object().into_iter().flat_map(|patterns| patterns.values());
         let by_position = list(schema, "items").chain(list(schema, "prefixItems"));
         for element in uniform.into_iter().chain(by_pattern).chain(by_position) {
@@ -121,6 +134,18 @@ impl<'s> Walk<'s> {
             self.found.insert(property_path, Member { default, is_required, is_unvalidated: self.is_unvalidated });
         }
     }
+}
+
+/// Whether its type has no content, or it has subschemas for that.
+fn describes_content(schema: &Value) -> bool {
+    const LISTS: [&str; 6] = ["allOf", "anyOf", "oneOf", VARIANTS, "items", "prefixItems"];
+    const OBJECTS: [&str; 4] = ["items", "properties", "additionalProperties", "patternProperties"];
+    let kinds = Vec::from_iter(list(schema, "type").chain([&schema["type"]]).filter_map(Value::as_str));
+    let is_scalar = !kinds.is_empty() && !kinds.contains(&"object") && !kinds.contains(&"array");
+    is_scalar
+        || schema["$ref"].is_string()
+        || LISTS.iter().any(|keyword| schema[keyword].is_array())
+        || OBJECTS.iter().any(|keyword| schema[keyword].is_object())
 }
 
 /// All variants of a union are types of one value, so `payment[2]` is `payment`.

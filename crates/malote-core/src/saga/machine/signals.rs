@@ -24,11 +24,11 @@ pub(in crate::saga) const SIGNAL: &str = "@signal";
 
 impl Leg {
     /// Whether a signal would still decide this wait. One that has missed its deadline blocks a saga that cannot turn back.
-    /// One whose signal could not be applied takes a correction.
+    /// One whose signal could not be applied takes a correction, unless that signal was valid and has met a conflict.
     pub(in crate::saga) fn takes_signal(&self) -> bool {
         match &self.state {
             StepState::Refused { reason } => is_missed_signal(reason),
-            state => state.is_pending() || self.has_reply_fault(),
+            state => state.is_pending() || (self.has_reply_fault() && !self.has_conflict()),
         }
     }
 }

@@ -41,3 +41,29 @@ fn a_declaration_without_descriptions_is_reported() {
         assert_eq!(warnings.concat().contains("`malote declaration`"), is_reported, "{warnings:?}");
     }
 }
+
+#[test]
+fn a_value_is_either_compared_or_reported_as_uncompared() {
+    let record = |name: &str| json!({"properties": {name: {"type": "integer"}}, "additionalProperties": {}});
+    let typed_map = json!({"type": "object", "additionalProperties": {"type": "integer"}});
+    let union = |names: &[&str]| json!({"anyOf": Vec::from_iter(names.iter().map(|name| record(name)))});
+    let with_address = json!({"properties": {"cents": {"type": "integer"}, "address": {"properties": {"any": {}}}}});
+    for (old, new, is_reported) in [
+        (record("cents"), record("cents"), false),
+        (record("cents"), with_address, false),
+        (typed_map.clone(), typed_map.clone(), false),
+        (union(&["cash", "cents"]), union(&["cash", "cents"]), false),
+        (json!({}), json!({}), true),
+        (json!({}), record("amount"), true),
+        (record("cents"), json!({}), true),
+        (typed_map, record("amount"), true),
+        (json!({"type": "object", "additionalProperties": true}), json!({"type": "object"}), true),
+        (json!({"type": "array", "items": {}}), json!({"type": "array", "items": {}}), true),
+        (union(&["cash", "cents"]), union(&["cash", "cents", "amount"]), true),
+    ] {
+        let deployed = Deployed::new(&[with_payment(2, new.clone())], []);
+        let warnings = deployed.warnings(&with_payment(1, old.clone()), &[].into()).concat();
+        assert_eq!(warnings.contains("within `lines[].payment` are not compared"), is_reported, "{old} {new}");
+        assert_eq!(warnings.contains("not compared"), is_reported, "{warnings}");
+    }
+}

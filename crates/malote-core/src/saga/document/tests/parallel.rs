@@ -128,6 +128,22 @@ fn a_signal_or_a_command_beside_a_function_counts_as_a_writer() {
 }
 
 #[test]
+fn the_condition_of_a_wait_counts_as_a_read_beside_a_function() {
+    let cut = "{SEND,'name':'cut','stuck_on_failure':true,'fields':['n'],'done':['n']}";
+    let quote = "{'wait':'yes','within':'1d','when':{'path':'state.n','gte':100},'done':['n']}";
+    let document = document(&format!("{{'parallel':[{cut},{quote}]}}"));
+    for (n, status) in [(200, Status::Completed), (100, Status::Stuck)] {
+        let mut run = Run::start(&document, &format!("{{'id':'k','n':{n}}}"));
+        run.reply("did", &format!("{{'n':{}}}", n - 10));
+        // the second signal does not replace the valid first one
+        for payload in ["{'n':900}", "{'n':90}"] {
+            run.feed(Input::signal(uuid::Uuid::nil(), "yes", json(payload).into(), None));
+            assert_eq!(run.instance.status, status);
+        }
+    }
+}
+
+#[test]
 fn a_command_conflicts_with_a_function_in_either_order_but_not_with_another_command() {
     let pairs: [[Function; 2]; 2] = [
         [("'n'", "'n'", "{'n':5}"), ("'n'", "'n'", "{'n':20}")],

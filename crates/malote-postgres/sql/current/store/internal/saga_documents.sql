@@ -207,12 +207,16 @@ $$;
 -- counted: +1 for each time in `stored`, and -1 in `given`. The sum is positive if `given` lacks the field, and negative if it adds it.
 -- `is_lower`: the application also defines a higher version of this saga. The two may share nested types in its code, so a field that was
 -- added for the higher one appears in this one too, and is tolerated.
+-- `x-malote-variants` counts as a union only if both have it, since the libraries of 0.6.0 do not write it.
 -- JIT is off, because the planner's high estimates for schema_fields() would start the compiler.
 CREATE OR REPLACE FUNCTION malote.member_difference(stored jsonb, given jsonb, is_lower boolean) RETURNS text
 LANGUAGE plpgsql IMMUTABLE STRICT SET jit = off AS $$
 BEGIN
     IF stored = given THEN
         RETURN NULL;
+    ELSIF strpos(stored::text, '"x-malote-variants":') > 0 AND strpos(given::text, '"x-malote-variants":') > 0 THEN
+        stored := replace(stored::text, '"x-malote-variants":', '"anyOf":');
+        given := replace(given::text, '"x-malote-variants":', '"anyOf":');
     END IF;
     RETURN (SELECT path FROM (VALUES (stored, 1), (given, -1)) AS schemas (root, sign), malote.schema_fields(root) AS path
              WHERE path ~ '[.[]' GROUP BY path HAVING sum(sign) > 0 OR (sum(sign) < 0 AND NOT is_lower) ORDER BY path LIMIT 1);

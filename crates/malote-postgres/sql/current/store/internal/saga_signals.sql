@@ -11,6 +11,7 @@
 -- Whether an unfinished saga can still use a signal of this type, or has used one. It follows saga/machine/signals.rs in malote-core.
 -- A *leg* has the progress of a step, and a saga's heading is 'do' until it begins to compensate. The cases are, in order:
 --   * a signal has come before the saga reached the wait: only its repetition counts;
+--   * a valid signal conflicts with a parallel function, which an operator must repair: none counts;
 --   * the wait is open: it counts if the saga goes forward, and has not left the step out;
 --   * the wait has missed its deadline: it counts if the saga is stuck there, and has not turned back;
 --   * the wait has had its signal: only a repetition counts.
@@ -20,6 +21,7 @@ CREATE OR REPLACE FUNCTION malote.accepts_signal(instance malote.saga, type text
 LANGUAGE sql STABLE AS $$
     SELECT coalesce((
         SELECT CASE WHEN leg ->> 'id' <> step ->> 'name' THEN leg #>> '{doing,sent,kind}' = $2
+                    WHEN starts_with(leg #>> '{state,reason}', 'cannot apply the reply: a function that ran beside') THEN false
                     WHEN leg #>> '{doing,answer}' IS NULL THEN instance.heading = 'do' AND leg #>> '{state,is}' <> 'left_out'
                     WHEN starts_with(leg #>> '{state,reason}', 'no signal within ') THEN instance.heading = 'do'
                     ELSE step #>> ARRAY['asks', leg #>> '{doing,answer}', 'type'] IS NOT DISTINCT FROM $2 END

@@ -269,7 +269,7 @@ class DocumentsTest {
   @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
   sealed interface Payment permits Card, Split {}
 
-  record Card(long cents, Line line) implements Payment {}
+  record Card(long cents, @Nullable Line line) implements Payment {}
 
   record Split(List<Payment> parts) implements Payment {}
 
@@ -278,10 +278,14 @@ class DocumentsTest {
     record Till(String id, @Nullable Payment payment, @JsonDeserialize(as = ArrayList.class) List<Line> lines,
         @JsonSerialize(using = ToStringSerializer.class) Line text, Object any) {}
 
-    var line = "{'properties': {'sku': {}}}";
+    var line = "{'properties': {'sku': {'anyOf': [{'type': 'string'}]}}, 'required': ['sku']}";
     var expected = """
-        {'id': {'type': 'string'}, 'text': {}, 'any': {}, 'lines': {'x-malote-variants': [{'items': {'anyOf': [LINE]}}]},
-         'payment': {'x-malote-variants': [{'properties': {'cents': {}, 'line': {'anyOf': [LINE]}}}, {'properties': {'parts': {}}}]}}""";
+        {'id': {'type': 'string'}, 'text': {}, 'any': {},
+         'lines': {'x-malote-variants': [{'type': 'array', 'items': {'anyOf': [LINE]}}]},
+         'payment': {'x-malote-variants': [
+           {'properties': {'cents': {'anyOf': [{'type': 'integer'}]}, 'line': {'anyOf': [LINE]}}, 'required': ['cents']},
+           {'properties': {'parts': {'anyOf': [{'type': 'array', 'items': {'anyOf': [{'properties': {}}]}}]}},
+            'required': ['parts']}]}}""";
     var shape = json.shape(Till.class);
     assertThat(json.tree(shape.stateSchema().get("properties")))
         .isEqualTo(json.parse(expected.replace("LINE", line).replace('\'', '"')));

@@ -55,7 +55,7 @@ public final class Shape {
 
   public boolean hasNestedFields() {
     return fields.values().stream().map(Field::shape)
-        .anyMatch(shape -> shape.isRecord() || shape.element != null || !shape.variants.isEmpty());
+        .anyMatch(shape -> shape.isRecord() || shape.element != null || shape.kind.equals("any"));
   }
 
   /** Whether a value of this shape sets all of the target, and fits it. */

@@ -114,9 +114,7 @@ final class Shapes {
       require(annotations.stream().noneMatch(JsonUnwrapped.class::isInstance), "%s cannot be @JsonUnwrapped", name);
       var own = property.getPrimaryType();
       var inKotlin = isKotlin ? Kotlin.property(shape.type, property.getInternalName()) : null;
-      var isNullable = inKotlin != null ? inKotlin.isNullable
-          : holdsNull(own) || ClassUtils.isPrimitiveWrapper(own.getRawClass())
-              || annotations.stream().anyMatch(it -> it.annotationType().getSimpleName().equals("Nullable"));
+      var isNullable = inKotlin != null ? inKotlin.isNullable : isNullableInJava(property);
       var aliases = new ArrayList<>(List.of(property.getName()));
       property.findAliases().stream().map(PropertyName::getSimpleName).forEach(aliases::add);
       var content = hasOwnEncoding(annotations.stream()) ? unvalidated(own, annotations) : of(own);
@@ -124,6 +122,26 @@ final class Shapes {
       shape.fields.put(property.getName(),
           new Shape.Field(property.getName(), content, isNullable, inKotlin != null && inKotlin.hasDefault, aliases));
     }
+  }
+
+  private static boolean isNullableInJava(BeanPropertyDefinition property) {
+    var type = property.getPrimaryType();
+    return holdsNull(type) || ClassUtils.isPrimitiveWrapper(type.getRawClass())
+        || annotations(property).stream().anyMatch(it -> it.annotationType().getSimpleName().equals("Nullable"));
+  }
+
+  /** Whether a property is nullable or has a default. */
+  static boolean isOptional(Class<?> owner, BeanPropertyDefinition property) {
+    var isKotlin = KotlinDetector.isKotlinReflectPresent() && KotlinDetector.isKotlinType(owner);
+    var inKotlin = isKotlin ? Kotlin.property(owner, property.getInternalName()) : null;
+    return inKotlin != null ? inKotlin.isNullable || inKotlin.hasDefault : isNullableInJava(property);
+  }
+
+  /** The type of JSON Schema that a class is written as, or "any". */
+  static String kindOf(JsonMapper mapper, JavaType type) {
+    var shape = new Shape(type.getRawClass());
+    mapper.acceptJsonFormatVisitor(type, new KindOf(shape));
+    return shape.kind;
   }
 
   /** The shape of a field that has an encoding of its own. */

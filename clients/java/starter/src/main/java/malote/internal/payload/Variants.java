@@ -1,6 +1,7 @@
 package malote.internal.payload;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -14,6 +15,7 @@ import tools.jackson.databind.BeanProperty;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.annotation.JsonSerialize;
+import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.jsonFormatVisitors.JsonFormatVisitorWrapper;
 import tools.jackson.databind.jsonFormatVisitors.JsonObjectFormatVisitor;
@@ -30,25 +32,26 @@ final class Variants {
 
   Variants(JsonMapper mapper) { this.mapper = mapper; }
 
-  /** A JSON Schema for each class that the value may have. {@code declared} is the annotation on its field. */
+  /** A JSON Schema for each class that the value may have; none if they are unknown. {@code declared} is on its field. */
   List<Map<String, Object>> of(JavaType type, JsonSubTypes declared) {
     if (type.isReferenceType()) return of(type.getContentType(), declared);
     if (type.isContainerType()) {
       var element = Members.of("anyOf", of(type.getContentType(), declared));
-      return element.isEmpty() ? List.of() : List.of(Map.of(type.isMapLikeType() ? "additionalProperties" : "items", element));
+      var schema = Members.of("type", type.isMapLikeType() ? "object" : "array");
+      schema.put(type.isMapLikeType() ? "additionalProperties" : "items", element);
+      return List.of(schema);
     }
+    if (open.contains(type.getRawClass())) return List.of(Map.of("properties", Map.of()));
     var classes = new LinkedHashSet<Class<?>>();
     addSubtypes(type.getRawClass(), declared, classes);
-    if (open.contains(type.getRawClass())) return List.of();
     var opened = classes.stream().filter(open::add).toList();
     var variants = new ArrayList<Map<String, Object>>();
     for (var variant : opened) {
       var own = type.hasRawClass(variant) ? type : mapper.constructType(variant);
-      var properties = own.isAbstract() && classes.size() > 1 ? Map.of() : properties(own);
-      if (!properties.isEmpty()) variants.add(Map.of("properties", properties));
+      if (!own.isAbstract() || own.isPrimitive()) variants.add(schema(own));
     }
     opened.forEach(open::remove);
-    return variants;
+    return variants.stream().allMatch(Map::isEmpty) ? List.of() : variants;
   }
 
   /** In the order of their declaration, since variants are compared by position. */
@@ -63,10 +66,14 @@ final class Variants {
     }
   }
 
-  /** Those that Jackson writes. A serializer of the application's own names none. */
-  private Map<String, Object> properties(JavaType type) {
+  /** What Jackson writes for one class. It is empty for a serializer of the application's own. */
+  private Map<String, Object> schema(JavaType type) {
+    if (type.hasRawClass(BigDecimal.class)) return Map.of("type", List.of("string", "number"));
+    if (type.isJavaLangObject()) return Map.of();
     var written = new ArrayList<BeanProperty>();
     try {
+      var kind = Shapes.kindOf(mapper, type);
+      if (!kind.equals("object")) return kind.equals("any") ? Map.of() : Map.of("type", kind);
       mapper.acceptJsonFormatVisitor(type, new PropertiesOf(written));
     } catch (JacksonException _) {
       // writing such a value fails with the same error
@@ -78,7 +85,18 @@ final class Variants {
           : of(property.getType(), property.getAnnotation(JsonSubTypes.class));
       properties.put(property.getName(), Members.of("anyOf", within));
     }
-    return properties;
+    var schema = Members.of("required", required(type));
+    schema.put("properties", properties);
+    return schema;
+  }
+
+  /** The fields that a function would not expect to be null, if an older state lacked them. */
+  private List<String> required(JavaType type) {
+    var config = mapper.serializationConfig();
+    var introspector = config.classIntrospectorInstance().forOperation(config);
+    var description = introspector.introspectForSerialization(type, introspector.introspectClassAnnotations(type));
+    return description.findProperties().stream().filter(it -> it.hasField() && !Shapes.isOptional(type.getRawClass(), it))
+        .map(BeanPropertyDefinition::getName).sorted().toList();
   }
 
   /** Whether the application writes the value or its elements itself, so that their classes say nothing about the JSON. */
