@@ -126,11 +126,13 @@ def test_a_field_has_its_stored_name() -> None:
     assert list(definition_of(Line)["properties"]) == definition_of(Line)["required"][::-1] == ["unitPrice", "count"]
 
 
-def test_a_type_without_a_schema_is_left_out(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_type_without_a_schema_is_opaque(monkeypatch: pytest.MonkeyPatch) -> None:
     broken = holding(Price)
     service = service_with(broken, holding(Price))
     monkeypatch.setattr(broken, "model_json_schema", None)
-    assert list(states_of(service)["cart"]) == ["2"]
+    versions = states_of(service)["cart"]
+    assert versions["1"] == {"type": "object"}
+    assert "properties" in versions["2"]
 
 
 def test_the_header_passes_through_asgi_and_wsgi() -> None:

@@ -118,7 +118,7 @@ test("a given JSON Schema is used if it is self-contained", async () => {
     service.saga(new Saga("cart", index + 1, stateWith(z.unknown()), { key: "id", jsonSchema }).onEnd(done));
   }
   const { cart } = await statesOf(service as never);
-  assert.deepEqual(Object.keys(cart), ["1"]);
+  assert.deepEqual(cart[2], { type: "object" });
   assert.deepEqual(cart[1].definitions.line, { properties: { price: { default: 1 } } });
 });
 
@@ -130,5 +130,11 @@ test("a given JSON Schema is not used if it may contain a generated default", as
     const jsonSchema = { properties: { id: { type: "string" }, value } };
     service.saga(new Saga("cart", index + 1, State, { key: "id", jsonSchema }).onEnd(done));
   }
-  assert.deepEqual(Object.keys((await statesOf(service)).cart), ["1"]);
+  const { cart } = await statesOf(service);
+  assert.deepEqual([Object.keys(cart[1].properties), cart[2]], [["id", "value"], { type: "object" }]);
+});
+
+test("a value whose input has no type is described as unknown", async () => {
+  const versions = await versionsOf(stateWith(z.array(z.unknown().pipe(z.object({ cents: z.int() })))));
+  assert.deepEqual(versions[1].properties.value, { type: "array", items: {} });
 });

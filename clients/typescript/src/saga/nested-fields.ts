@@ -14,19 +14,24 @@ const ROOT = "malote.state";
 
 const isObject = (value: unknown): value is JsonSchema => typeof value === "object" && value !== null;
 
-/** Undefined if the state is flat, or has no schema that is the same in every process. */
+/** Stands for a state without a schema that is the same in every process, so that the check warns of its nested fields. */
+const OPAQUE: JsonSchema = { type: "object" };
+
+/** Undefined if the state is flat. */
 export function nestedSchema(state: MessageType, given: JsonSchema | undefined): JsonSchema | undefined {
   try {
     // A given schema may contain what such a default has returned in this process.
-    if (given && hasGeneratedDefault(state.schema, new Set())) return undefined;
+    if (given && hasGeneratedDefault(state.schema, new Set())) return OPAQUE;
     const isZod = state.schema["~standard"].vendor === "zod";
     const root = structureOf(given ?? toJsonSchema(state.schema, "input", requireGenerated)!);
     // Another library does not show which of its defaults are generated.
-    if (!isZod && !isDeepStrictEqual(root, structureOf(state.jsonSchema!))) return undefined;
-    const isNested = subschemas(target(root, root)).some((field) => hasProperties(field, root, []));
+    if (!isZod && !isDeepStrictEqual(root, structureOf(state.jsonSchema!))) return OPAQUE;
+    const own = target(root, root);
+    const fields = Object.values(own.properties ?? {}).filter(isObject);
+    const isNested = subschemas(own).some((field) => hasProperties(field, root, [])) || fields.some(hasUnknownValue);
     return isNested ? (parse(stringify(root)) as JsonSchema) : undefined;
   } catch {
-    return undefined;
+    return OPAQUE;
   }
 }
 
@@ -99,6 +104,12 @@ const subschemas = (schema: JsonSchema): JsonSchema[] =>
   [...BY_NAME.map((word) => Object.values(schema[word] ?? {})), ...SUBSCHEMAS.map((word) => schema[word])]
     .flat()
     .filter(isObject);
+
+/** Whether it or one of its elements has no type, as with `z.unknown().pipe(Card)`. */
+function hasUnknownValue(schema: JsonSchema): boolean {
+  const inner = subschemas(schema);
+  return inner.length > 0 ? inner.some(hasUnknownValue) : !schema.type && !schema.$ref;
+}
 
 function hasProperties(schema: JsonSchema, root: JsonSchema, outer: JsonSchema[]): boolean {
   if (outer.includes(schema)) return false;

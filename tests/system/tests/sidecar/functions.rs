@@ -136,7 +136,7 @@ async fn a_refusal_waits_for_an_unanswered_attempt_whose_success_is_recorded() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_effect_whose_undo_is_skipped_is_not_called_again_and_its_success_is_reported() {
+async fn an_effect_whose_undo_is_skipped_is_not_called_again_and_its_running_attempt_is_reported() {
     let Some(mut scene) = Scene::with_saga(&booking(1)).await else { return };
     // only a declaration tells the sidecar that these commands call its saga's own functions
     scene.terminate().await;
@@ -162,7 +162,7 @@ async fn an_effect_whose_undo_is_skipped_is_not_called_again_and_its_success_is_
         }
         scene.until_rows("SELECT id FROM malote.operation WHERE type IS NULL AND id LIKE '%:undo:%'", n as usize).await;
         scene.until_rows("SELECT what FROM malote.parked", 0).await;
-        scene.until_rows("SELECT kind FROM malote.incident WHERE kind = 'late-success'", succeeds.into()).await;
+        scene.until_rows("SELECT kind FROM malote.incident WHERE kind = 'late-success'", n as usize).await;
         assert!(!scene.has_request());
     }
 }

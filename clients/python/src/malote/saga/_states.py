@@ -34,10 +34,10 @@ def _real_undos(saga: Saga[Any]) -> _Json:
 
 
 def state_schema(saga: Saga[Any]) -> _Json | None:
-    # a type without a schema is only not compared
     with suppress(Exception):
         return _nested_schema(saga.state) if saga._messages.functions else None
-    return None
+    # a type without a schema is not compared, and the check warns of that
+    return {"type": "object"}
 
 
 def _nested_schema(state: type[BaseModel]) -> _Json | None:

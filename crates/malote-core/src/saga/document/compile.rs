@@ -241,10 +241,9 @@ impl Evaluator {
         }
         // A function computes its result from the input that it was `sent`. If another one has changed those fields
         // since, storing the result could lose that change.
-        let is_wait = self.request.command().is_none();
         if self.may_overwrite_updates
             && !values.is_empty()
-            && let Some(sent) = if is_wait { Some("{}") } else { asked.payload }
+            && let Some(sent) = asked.payload
         {
             let part = self.part(&self.request.fields, state, asked)?;
             let scope = Scope { state, reply: None, part: part.as_deref(), part_name };

@@ -163,9 +163,8 @@ impl Model {
     /// reads only what its condition compares.
     pub fn is_checked_for_conflicts(&self, step: &Step) -> bool {
         let is_beside_other_kind = step.is_command() && !self.stage_of(step).iter().all(Step::is_command);
-        let is_tested_beside_function =
-            step.compares().next().is_some() && self.stage_of(step).iter().any(Step::is_function);
-        self.is_concurrent(step) && (step.is_function() || is_beside_other_kind || is_tested_beside_function)
+        let is_conditional_wait = step.request.command().is_none() && step.compares().next().is_some();
+        self.is_concurrent(step) && (step.is_function() || is_beside_other_kind || is_conditional_wait)
     }
 
     /// The updates of this stage and the later ones, including their compensations.

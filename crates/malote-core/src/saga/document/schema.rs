@@ -26,7 +26,8 @@ pub(super) fn types(schema: &Value) -> BTreeMap<String, BTreeSet<&str>> {
     Walk::over(schema).map(|walk| walk.types).unwrap_or_default()
 }
 
-/// The paths of the values whose content the schema does not describe, such as `lines[].pay`.
+/// The paths of the values whose content the schema does not describe, such as `lines[].pay`. The empty path is the whole
+/// state, which a library that cannot describe it gives as `{"type": "object"}`.
 pub(super) fn opaque(schema: &Value) -> BTreeSet<String> {
     Walk::over(schema).map(|walk| walk.opaque).unwrap_or_default()
 }
@@ -70,7 +71,9 @@ impl<'s> Walk<'s> {
         for kind in list(schema, "type").chain([&schema["type"]]).filter_map(Value::as_str) {
             self.types.entry(without_variant(path).to_owned()).or_default().insert(kind);
         }
-        if !path.is_empty() && !describes_content(schema) {
+        // the root of a flat state's schema only lists the undos
+        let is_about_value = !path.is_empty() || schema.get("type").is_some();
+        if is_about_value && !describes_content(schema) {
             self.opaque.insert(path.to_owned());
         }
         self.follow_reference(schema, path, depth);

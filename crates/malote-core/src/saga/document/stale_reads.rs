@@ -45,7 +45,8 @@ pub(super) enum Kind {
     IsOverwritten,
 }
 
-/// A step's own request, or one of its compensations. Beside a function, a command to another service counts too, and a wait as a writer.
+/// A step's own request, or one of its compensations. A command to another service counts too, unless beside another command. So does a
+/// wait, which reads what its condition compares.
 #[derive(Clone, Copy)]
 struct Function<'m> {
     step: &'m Step,
@@ -62,12 +63,17 @@ impl Conflicts {
         // the parts of a loop overlap if they defer their replies
         let beside = model.stage_of(step).iter().filter(|other| other.name != step.name || step.is_loop());
         let requests = beside.flat_map(|step| step.requests().map(move |request| Function { step, request }));
-        let others =
-            Vec::from_iter(requests.filter(|it| it.is_undo() == own.is_undo() && !it.takes_whole_state(model)));
-        let calls = Vec::from_iter(others.iter().copied().filter(|other| other.request.command().is_some()));
+        let (of_whole_state, others): (Vec<_>, Vec<_>) =
+            requests.filter(|it| it.is_undo() == own.is_undo()).partition(|it| it.takes_whole_state(model));
         let mut conflicts = Vec::new();
+        // such a function's other changes are unknown, but it alone can have ended this condition
+        for &other in of_whole_state.iter().filter(|other| other.step.name != step.name) {
+            for field in &(&own.tests() & &own.changes()) & &other.changes() {
+                conflicts.extend(own.conflicts(Kind::Overwrites, other, &[field].into(), &[field].into()));
+            }
+        }
         if own.takes_whole_state(model) {
-            for other in calls {
+            for &other in others.iter().filter(|other| other.request.command().is_some()) {
                 // if the other function reads the field, it notices the change itself
                 let blind = &(&other.changes() - &other.inputs()) & &own.changes();
                 conflicts.extend(own.conflicts(
@@ -79,12 +85,10 @@ impl Conflicts {
             }
             return Self(conflicts);
         }
-        for &other in others.iter().filter(|other| step.is_function() || !other.step.is_command()) {
+        for &other in others.iter().filter(|other| !step.is_command() || !other.step.is_command()) {
             let stale = &own.reads() & &other.changes();
-            if other.request.command().is_some() {
-                let read = successors(other, &calls).into_iter().flat_map(Function::reads).collect();
-                conflicts.extend(own.conflicts(Kind::Circle, other, &stale, &(&own.changes() & &read)));
-            }
+            let read = successors(other, &others).into_iter().flat_map(Function::reads).collect();
+            conflicts.extend(own.conflicts(Kind::Circle, other, &stale, &(&own.changes() & &read)));
             let writers = successors(other, &others).into_iter().filter(|it| it.is(other) || !it.is(own));
             let set = writers.flat_map(Function::changes).collect();
             conflicts.extend(own.conflicts(Kind::Overwrites, other, &stale, &(&own.changes() & &set)));

@@ -40,10 +40,11 @@ fn shared_fields(steps: &[Step]) -> Vec<String> {
             requests.flat_map(|(is_undo, request)| request.done.0.keys().map(move |it| (is_undo, split_target(it).0)));
         BTreeSet::from_iter(fields).into_iter().for_each(|field| writers.entry(field).or_default().push(step));
     }
-    // neither commands nor waits are checked among themselves
+    // commands are not checked among themselves, nor are waits without a condition
     writers.retain(|_, steps| {
         let is_mixed = steps.iter().any(|step| step.is_command() != steps[0].is_command());
-        steps.len() > 1 && (is_mixed || steps.iter().any(|step| step.is_function()))
+        let is_checked = |step: &&Step| step.is_function() || (!step.is_command() && step.compares().next().is_some());
+        steps.len() > 1 && (is_mixed || steps.iter().any(is_checked))
     });
     let describe = |((is_undo, field), steps): ((bool, &str), Vec<&Step>)| {
         format!(

@@ -130,7 +130,9 @@ impl<S> Transition<'_, S> {
 
     fn apply_signal(&mut self, at: LegIndex, kind: &str, payload: &[u8]) {
         let Some(exchange) = self.exchange(at, Direction::Do) else { return };
-        match exchange.apply_reply(&mut self.instance.state, Asked::default(), kind, payload) {
+        // a wait has sent no fields, but its signal is checked for conflicts, unlike an operator's result
+        let asked = Asked { payload: Some("{}"), ..Asked::default() };
+        match exchange.apply_reply(&mut self.instance.state, asked, kind, payload) {
             DecodedReply::Done => self.end_wait(at, None),
             // a signal's own reason must not pass for a missed deadline
             DecodedReply::Refused(reason) if is_missed_signal(&reason) => {

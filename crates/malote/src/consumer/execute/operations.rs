@@ -21,8 +21,8 @@ use crate::{
 use malote_core::{
     Envelope, Lane, ServiceStore, StoreError, Transaction, chain,
     inspect::{AuditInfo, Filter, ONLY_FOR},
-    internal::{InternalStore, PendingCall, StoredRecord, restore::Origin},
-    saga::{Address, Answered, Direction, OperationId, OperationState, Status},
+    internal::{Incident, IncidentKind, InternalStore, PendingCall, StoredRecord, restore::Origin},
+    saga::{Address, Answered, Direction, EntryKind, OperationId, OperationState, Status},
     wire,
 };
 use std::{collections::BTreeSet, sync::atomic::Ordering::Relaxed};
@@ -73,6 +73,9 @@ impl<S: ServiceStore> Consumer<S> {
         let why = if is_compensated {
             "it has had no effect, and its compensation is waiting"
         } else if self.is_settled_by_own_saga(event, &address).await? {
+            if !is_transactional {
+                self.report_attempt_after_skip(internal, message, &address.operation).await?;
+            }
             "its step is done or skipped, or its saga abandoned"
         } else {
             return Ok(None);
@@ -102,6 +105,31 @@ impl<S: ServiceStore> Consumer<S> {
         let mut tx = self.begin().await?;
         let is_own = Box::pin(require_own_saga(&self.service.store, &mut tx, event, address)).await.is_ok();
         tx.rollback().await.map(|()| is_own)
+    }
+
+    /// An operator cannot have allowed for an effect that was still running. Its failure does not prove that it has had no effect.
+    async fn report_attempt_after_skip(
+        &self,
+        internal: &dyn InternalStore,
+        message: &RoutedMessage<'_, S>,
+        operation: &OperationId,
+    ) -> Result<(), StoreError> {
+        let entries = message.parked().map(|parked| parked.history.entries()).unwrap_or_default();
+        let Some(failure) = entries.iter().rfind(|entry| entry.attempt.is_some()) else { return Ok(()) };
+        let OperationId { saga, leg, .. } = operation;
+        let history = self.heartbeat.idle(self.service.store.saga_log(*saga)).await?;
+        let skip =
+            history.iter().rfind(|row| row.entry.what == EntryKind::Skipped && row.entry.leg.as_ref() == Some(leg));
+        if skip.is_none_or(|skip| failure.at < skip.at) {
+            return Ok(());
+        }
+        let detail = format!(
+            "an effect of \"{leg}\" in saga {saga} was still running when an operator skipped that step, and has then failed; \
+             it may have succeeded at its provider"
+        );
+        tracing::warn!(service = %self.service.name, %saga, "{detail}");
+        let incident = Incident::new(IncidentKind::LateSuccess, &self.service.name, detail);
+        self.heartbeat.idle(internal.record_incident(&incident)).await
     }
 
     /// A command has queued in each lane of `repeated`, and was handled in each of `answered`.

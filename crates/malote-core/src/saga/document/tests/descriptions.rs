@@ -43,6 +43,15 @@ fn a_declaration_without_descriptions_is_reported() {
 }
 
 #[test]
+fn a_state_that_its_library_cannot_describe_is_reported_unlike_a_flat_one() {
+    for (schema, is_reported) in [(json!({"type": "object"}), true), (json!({"x-malote-undos": []}), false)] {
+        let [old, new] = [1, 2].map(|version| with_payment(version, json!({})).with_state_schema(schema.clone()));
+        let warnings = Deployed::new(&[new], []).warnings(&old, &[].into()).concat();
+        assert_eq!(warnings.contains("within `lines` are not compared"), is_reported, "{warnings}");
+    }
+}
+
+#[test]
 fn a_value_is_either_compared_or_reported_as_uncompared() {
     let record = |name: &str| json!({"properties": {name: {"type": "integer"}}, "additionalProperties": {}});
     let typed_map = json!({"type": "object", "additionalProperties": {"type": "integer"}});

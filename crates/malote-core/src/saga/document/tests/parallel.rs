@@ -127,19 +127,54 @@ fn a_signal_or_a_command_beside_a_function_counts_as_a_writer() {
     }
 }
 
+fn signal(run: &mut Run, kind: &str, payload: &str) {
+    run.feed(Input::signal(uuid::Uuid::nil(), kind, json(payload).into(), None));
+}
+
 #[test]
-fn the_condition_of_a_wait_counts_as_a_read_beside_a_function() {
-    let cut = "{SEND,'name':'cut','stuck_on_failure':true,'fields':['n'],'done':['n']}";
-    let quote = "{'wait':'yes','within':'1d','when':{'path':'state.n','gte':100},'done':['n']}";
-    let document = document(&format!("{{'parallel':[{cut},{quote}]}}"));
-    for (n, status) in [(200, Status::Completed), (100, Status::Stuck)] {
-        let mut run = Run::start(&document, &format!("{{'id':'k','n':{n}}}"));
-        run.reply("did", &format!("{{'n':{}}}", n - 10));
-        // the second signal does not replace the valid first one
-        for payload in ["{'n':900}", "{'n':90}"] {
-            run.feed(Input::signal(uuid::Uuid::nil(), "yes", json(payload).into(), None));
-            assert_eq!(run.instance.status, status);
+fn the_condition_of_a_wait_counts_as_a_read_beside_any_step() {
+    let quote = "{'name':'quote','wait':'yes','within':'1d','when':{'path':'state.n','gte':100},'done':['n']}";
+    for cut in [
+        "SEND,'stuck_on_failure':true,'fields':['n']",
+        "SEND,'stuck_on_failure':true,'fields':['id','n','flag','list','x?','y?','map?']",
+        "SEND,'fields':['n']",
+        "'wait':'nay','within':'1d'",
+    ] {
+        let document = document(&format!("{{'parallel':[{{'name':'cut',{cut},'done':['n']}},{quote}]}}"));
+        assert!(document.warnings().concat().contains("all change `state.n`"), "{cut}");
+        for (n, status) in [(200, Status::Completed), (100, Status::Stuck)] {
+            let mut run = Run::start(&document, &format!("{{'id':'k','n':{n}}}"));
+            let result = format!("{{'n':{}}}", n - 10);
+            if cut.starts_with("SEND") {
+                run.reply("did", &result)
+            } else {
+                signal(&mut run, "nay", &result)
+            }
+            // the second signal does not replace the valid first one
+            for payload in ["{'n':900}", "{'n':90}"] {
+                signal(&mut run, "yes", payload);
+                assert_eq!(run.instance.status, status, "{cut}");
+            }
+            let skip = SagaAction::Skip { step: "quote".into(), answer: Some(json("{'n':890}")) };
+            run.feed(Input::Act(AuditInfo { actor: "ana".into(), reason: "a test".into() }, skip));
+            assert_eq!(run.instance.status, Status::Completed, "{cut}");
         }
+    }
+}
+
+#[test]
+fn a_wait_and_a_function_that_read_each_others_results_conflict_in_either_order() {
+    let wait = "{'wait':'yes','within':'1d','when':{'path':'state.flag','eq':true},'done':['n']}";
+    let screen = "{SEND,'stuck_on_failure':true,'fields':['n'],'done':['flag']}";
+    let document = document(&format!("{{'parallel':[{wait},{screen}]}}"));
+    for is_signal_first in [false, true] {
+        let mut run = Run::start(&document, "{'id':'k','flag':true}");
+        if is_signal_first {
+            signal(&mut run, "yes", "{'n':900}");
+        }
+        run.reply("did", "{'flag':false}");
+        signal(&mut run, "yes", "{'n':900}");
+        run.assert_stuck("no order of calls");
     }
 }
 

@@ -279,13 +279,14 @@ class DocumentsTest {
         @JsonSerialize(using = ToStringSerializer.class) Line text, Object any) {}
 
     var line = "{'properties': {'sku': {'anyOf': [{'type': 'string'}]}}, 'required': ['sku']}";
-    var expected = """
-        {'id': {'type': 'string'}, 'text': {}, 'any': {},
-         'lines': {'x-malote-variants': [{'type': 'array', 'items': {'anyOf': [LINE]}}]},
-         'payment': {'x-malote-variants': [
-           {'properties': {'cents': {'anyOf': [{'type': 'integer'}]}, 'line': {'anyOf': [LINE]}}, 'required': ['cents']},
-           {'properties': {'parts': {'anyOf': [{'type': 'array', 'items': {'anyOf': [{'properties': {}}]}}]}},
-            'required': ['parts']}]}}""";
+    var expected =
+        """
+            {'id': {'type': 'string'}, 'text': {}, 'any': {},
+             'lines': {'x-malote-variants': [{'type': 'array', 'items': {'anyOf': [LINE]}}]},
+             'payment': {'x-malote-variants': [
+               {'properties': {'cents': {'anyOf': [{'type': 'integer'}]}, 'line': {'anyOf': [LINE]}}, 'required': ['cents']},
+               {'properties': {'parts': {'anyOf': [{'type': 'array', 'items': {'anyOf': [{'properties': {}}]}}]}},
+                'required': ['parts']}]}}""";
     var shape = json.shape(Till.class);
     assertThat(json.tree(shape.stateSchema().get("properties")))
         .isEqualTo(json.parse(expected.replace("LINE", line).replace('\'', '"')));

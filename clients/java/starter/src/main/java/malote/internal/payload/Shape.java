@@ -39,7 +39,9 @@ public final class Shape {
   List<Map<String, Object>> variants = List.of();
 
   /** What a schema describes. A saga's state is read, and also has the variants. */
-  private enum Use { WRITE, READ, STATE }
+  private enum Use {
+    WRITE, READ, STATE
+  }
 
   Shape(Class<?> type) { this.type = type; }
 
@@ -84,10 +86,14 @@ public final class Shape {
   }
 
   /** Allows added fields. {@code isRead} selects what is accepted, instead of what is written. */
-  public Map<String, Object> schema(boolean isRead) { return schema(isRead ? Use.READ : Use.WRITE); }
+  public Map<String, Object> schema(boolean isRead) {
+    return schema(isRead ? Use.READ : Use.WRITE);
+  }
 
   /** The schema by which the versions of a saga's state are compared. */
-  public Map<String, Object> stateSchema() { return schema(Use.STATE); }
+  public Map<String, Object> stateSchema() {
+    return schema(Use.STATE);
+  }
 
   private Map<String, Object> schema(Use use) {
     var recursive = new ArrayList<Shape>();

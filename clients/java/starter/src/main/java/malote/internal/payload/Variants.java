@@ -95,7 +95,8 @@ final class Variants {
     var config = mapper.serializationConfig();
     var introspector = config.classIntrospectorInstance().forOperation(config);
     var description = introspector.introspectForSerialization(type, introspector.introspectClassAnnotations(type));
-    return description.findProperties().stream().filter(it -> it.hasField() && !Shapes.isOptional(type.getRawClass(), it))
+    return description.findProperties().stream()
+        .filter(it -> it.hasField() && !Shapes.isOptional(type.getRawClass(), it))
         .map(BeanPropertyDefinition::getName).sorted().toList();
   }
 
