@@ -133,7 +133,7 @@ fn saga_panel(of: &SagaFacts, calls: &[FailedCall<'_>], context: &Context, visit
     // a failing function has its own card
     let is_failing = |step: &str| {
         let leg = of.saga.legs.iter().find(|leg| leg.id.to_string() == step);
-        leg.is_some_and(|leg| calls.iter().any(|call| call.fails_at(of.saga.id, leg, leg.direction())))
+        leg.is_some_and(|leg| calls.iter().any(|call| call.fails_at(of.saga.id, leg)))
     };
     let mut details = saga.map(|saga| saga.details.clone()).unwrap_or_default();
     details.waiting.retain(|wait| !wait.step.as_deref().is_some_and(is_failing));

@@ -167,7 +167,7 @@ pub(super) fn steps(saga: &Stored, outline: Option<&Outline>, calls: &[FailedCal
     let step_of = |leg: &Leg| outline?.steps.iter().find(|step| step.name == leg.id.step);
     let reached = saga.legs.iter().filter(|leg| leg.is_step()).map(|leg| {
         let name = leg.id.to_string();
-        let drawn = match calls.iter().any(|call| call.fails_at(saga.id, leg, leg.direction())) {
+        let drawn = match calls.iter().any(|call| call.fails_at(saga.id, leg)) {
             true => marked_step(&name, "↻", "warn", "failing"),
             false if leg.is_queued() => step(&name, None, "not started"),
             false => step(&name, Some(&leg.state), state_of(leg, step_of(leg))),

@@ -392,7 +392,8 @@ catalogue! {
         remedy: "A restore has reset the table's sequence. Advance it past every ID that it has ever assigned, or use \
                  UUIDs. The consumers log the skipped IDs: insert those rows again with new ones. Reuse is detected \
                  only if the table is ordered by a time column.";
-    /// A command has succeeded after an operator's `skip` or `abandon`, or in two services.
+    /// A command has succeeded after an operator's `skip` or `abandon`, or in two services. Or an effect was still running
+    /// at such an action, and its outcome is unknown.
     LateSuccess = "late-success", Warning,
         advice: "The coordinator's log names these sagas. Check whether the step has taken effect twice, then resolve \
                  the incident.",

@@ -36,8 +36,19 @@ pub(crate) async fn run<S: ServiceStore>(
     // a sidecar without handlers claims no consumer group, so its coordinator has to
     let mut identity = (!sidecar.routes.is_empty()).then_some(identity);
     let (mut checks, mut running, mut known) = (heartbeat.supervisor(), heartbeat.supervisor(), None);
+    let mut resumable = Vec::new();
     loop {
-        let next = Box::pin(next_documents(&sidecar, load, &mut known, &heartbeat));
+        let next = Box::pin(async {
+            // beside the running coordinator, so that a long search delays no saga
+            let resume = async {
+                stalled_loops::resume(&sidecar, &resumable).await;
+                std::future::pending().await
+            };
+            tokio::select! {
+                documents = next_documents(&sidecar, load, &mut known, &heartbeat) => documents,
+                never = resume => never,
+            }
+        });
         let next = heartbeat.idle(heartbeat.stop().run_until_cancelled(next)).await;
         heartbeat.idle(std::mem::replace(&mut running, heartbeat.supervisor()).stop()).await;
         let Some(documents) = next else { break };
@@ -45,6 +56,7 @@ pub(crate) async fn run<S: ServiceStore>(
             let gate = identity.get_or_insert_with(|| check_identity(&sidecar, &mut checks, context)).clone();
             tasks::start_coordinator(&Arc::new(build(&sidecar, &documents)), &mut running, gate, context);
         }
+        resumable = if known.is_some_and(|known| known.awaits_earlier_release) { Vec::new() } else { documents };
         heartbeat.working();
     }
     checks.stop().await;
@@ -81,10 +93,6 @@ async fn load_if_changed<S: ServiceStore>(
         tracing::warn!(service = %sidecar.name,
             "a process of a release before 0.7.0 may still run, so steps with `each` send all their elements at once until it has stopped");
         documents = documents.into_iter().map(Document::beside_earlier_coordinator).collect();
-    } else {
-        for document in &documents {
-            stalled_loops::resume(&sidecar.store, document).await?;
-        }
     }
     Ok(Some((Loaded { hash, has_loop, awaits_earlier_release }, documents)))
 }

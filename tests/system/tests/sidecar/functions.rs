@@ -4,7 +4,7 @@ use crate::scene::{Call, Scene, run};
 use serde_json::{Value, json};
 
 /// The effect `book` and its compensation, then a wait.
-fn booking(version: u32) -> Value {
+pub fn booking(version: u32) -> Value {
     let replies = |command: &str| json!({"topic": "book", "done": format!("{command}.done"), "refused": format!("{command}.refused")});
     json!({
         "saga": "job", "version": version, "key": "n", "state": {"n": "integer", "note": "string?", "hold": "integer?"},
@@ -146,15 +146,16 @@ async fn an_effect_whose_undo_is_skipped_is_not_called_again_and_its_running_att
     scene.declare("declaration = 'job.json'", &json!({"service": "app", "answers": answers, "sagas": [booking(1)]}));
     scene.fleet.restart(0);
     scene.fleet.ready(0).await;
-    for (n, succeeds) in [(1, false), (2, true)] {
+    let skip = ("skip --step book", "compensated");
+    for (n, (action, status), succeeds) in [(1, skip, false), (2, skip, true), (3, ("abandon", "abandoned"), false)] {
         scene.start_job(n).await;
         // the undo is parked behind the retry
         scene.next().await.answer(500, &[]);
         let step = scene.next().await;
         assert!(scene.ask(&format!("cancel_saga('app', 'job', '{n}')")).await);
         scene.until_rows("SELECT what FROM malote.parked", 2).await;
-        scene.act(&format!("skip {n} --step book"));
-        scene.until_saga(&format!("status = 'compensated' AND key = '{n}'")).await;
+        scene.act(&format!("{action} {n}"));
+        scene.until_saga(&format!("status = '{status}' AND key = '{n}'")).await;
         if succeeds {
             scene.reply_with(step, "book.done", r#"{"hold": 7}"#).await;
         } else {

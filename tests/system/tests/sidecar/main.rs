@@ -9,6 +9,7 @@ mod connections;
 mod deliveries;
 mod documents;
 mod endpoint;
+mod failing_functions;
 mod failure_details;
 mod functions;
 mod headers;

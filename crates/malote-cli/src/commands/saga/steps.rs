@@ -43,6 +43,8 @@ impl StepView {
 /// Those of a function that its saga still waits for, or is stuck at.
 #[derive(Serialize)]
 struct FailedAttempts {
+    /// After a cancellation, this may be the step's own command, behind which its undo is queued.
+    command: Option<String>,
     attempts: u32,
     error: Option<String>,
 }
@@ -60,13 +62,19 @@ pub async fn add_failures(
     }
     let requests = history.iter().map(|row| &row.entry).filter(|entry| entry.what == EntryKind::Asked);
     for leg in saga.pending().chain(saga.open()) {
-        let Some(request) = requests.clone().rfind(|entry| entry.leg.as_ref() == Some(&leg.id)) else { continue };
         let Some(view) = steps.iter_mut().find(|view| view.step == leg.id.to_string()) else { continue };
-        let function = view.command.as_ref().and_then(|command| SagaFunction::called_by(command, [outline]));
-        let (Some(_), Some(event)) = (function, request.envelope) else { continue };
-        let filter = Filter { event: Some(event.to_string()), kind: view.command.clone(), ..Filter::default() };
-        let failed = store.parked(&filter, 1).await?.pop().filter(|row| row.attempts > 0);
-        view.failure = failed.map(|row| FailedAttempts { attempts: row.attempts, error: row.error });
+        if view.command.as_ref().and_then(|command| SagaFunction::called_by(command, [outline])).is_none() {
+            continue;
+        }
+        // a retry or an undo is queued behind the first command that fails
+        let of_leg = requests.clone().filter(|entry| entry.leg.as_ref() == Some(&leg.id));
+        for event in of_leg.filter_map(|entry| entry.envelope) {
+            let filter = Filter { event: Some(event.to_string()), ..Filter::default() };
+            if let Some(row) = store.parked(&filter, 1).await?.pop().filter(|row| row.attempts > 0) {
+                view.failure = Some(FailedAttempts { command: row.kind, attempts: row.attempts, error: row.error });
+                break;
+            }
+        }
     }
     Ok(())
 }
@@ -149,11 +157,12 @@ pub fn table(steps: &[StepView]) -> String {
             (_, Some(at)) if step.command.is_none() => format!("until {}", time(at)),
             (_, Some(at)) => format!("deadline at {}", time(at)),
         });
+        let failing_command = step.failure.as_ref().and_then(|failure| failure.command.as_deref());
         let cells = vec![
             output::text(&step.step),
             output::optional(step.kind.map(StepKind::as_str)),
             state,
-            output::optional(step.command.as_deref()),
+            output::optional(failing_command.or(step.command.as_deref())),
             Cell::new(step.failure.as_ref().map_or(step.asked, |failure| failure.attempts)),
         ];
         (cells, output::joined(step.reason.clone().into_iter().chain(error).chain(next), "; "))

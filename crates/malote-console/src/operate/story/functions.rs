@@ -20,6 +20,8 @@ pub struct FailedCall<'s> {
     pub step: &'s Pending,
     /// Such as `function "hotel" of the saga trip`.
     pub name: String,
+    /// Whether it calls the step's function or its undo.
+    pub direction: Direction,
     leg: &'s Leg,
 }
 
@@ -37,11 +39,16 @@ impl<'s> FailedCall<'s> {
         let function = SagaFunction::called_by(&command.what, &facts.outline)?;
         let mut entries = facts.log.iter().map(|row| &row.entry);
         let request = entries.find(|entry| entry.what == EntryKind::Asked && entry.envelope == command.event)?;
-        let leg = facts.saga.leg(request.leg.as_ref()?).filter(|leg| request.direction == Some(leg.direction()))?;
+        let leg = facts.saga.leg(request.leg.as_ref()?)?;
+        let direction = request.direction?;
+        // after a cancellation, the step's undo is queued behind its failing call
+        if direction != leg.direction() && command.why != PendingReason::Failing {
+            return None;
+        }
         let step = pending.iter().find(|one| one.saga == Some(facts.saga.id) && one.what == step_name(leg))?;
         // with the element of a loop
         let name = SagaFunction { step: &leg.id.to_string(), ..function }.to_string();
-        Some(Self { command, step, name, leg })
+        Some(Self { command, step, name, direction, leg })
     }
 
     /// False while it only waits, as for a limit or another release.
@@ -50,8 +57,8 @@ impl<'s> FailedCall<'s> {
     }
 
     /// Whether this is the step's call, and has failed while the saga still waits for it.
-    pub fn fails_at(&self, saga: Uuid, leg: &Leg, direction: Direction) -> bool {
-        let is_its_step = self.step.saga == Some(saga) && self.leg.id == leg.id && self.leg.direction() == direction;
+    pub fn fails_at(&self, saga: Uuid, leg: &Leg) -> bool {
+        let is_its_step = self.step.saga == Some(saga) && self.leg.id == leg.id;
         is_its_step && self.is_failing() && !self.is_stuck()
     }
 

@@ -186,7 +186,7 @@ fn step_row<'s>(
     let last = history.iter().copied().rfind(|row| row.entry.what != EntryKind::Ignored)?;
     let is_current = leg.direction() == direction;
     let is_pending = is_current && leg.state.is_pending() && !of.saga.status.is_final();
-    let failing = calls.iter().find(|call| call.fails_at(of.saga.id, leg, direction));
+    let failing = calls.iter().find(|call| call.fails_at(of.saga.id, leg) && call.direction == direction);
     let state = match &leg.state {
         _ if failing.is_some() => "failing",
         // the leg's state is that of its compensation by now

@@ -58,10 +58,7 @@ impl Deployed {
             warnings.extend(Comparison { document, today, reported }.deferred_results());
         }
         warnings.extend(self.changed_undos(document));
-        warnings.extend(self.uncompared_fields(document));
-        if today.version() > document.version() {
-            warnings.extend(self.uncompared_values(document, today));
-        }
+        warnings.extend(self.uncompared(document, today));
         warnings
     }
 

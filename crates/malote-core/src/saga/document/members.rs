@@ -7,7 +7,10 @@
 //! A *field* is at the top of the state (`lines`), and a *member* is nested in one (`lines[].price`). A version may
 //! have no schema, or describe only some objects. What is unknown never counts as a difference, but the check warns of it.
 
-use super::{Document, State, Type, schema};
+use super::{
+    Document, State, Type,
+    schema::{self, Opaque},
+};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -149,13 +152,14 @@ impl Document {
     pub(super) fn incomparable_with(&self, other: &Self) -> BTreeSet<String> {
         let mut paths = Vec::new();
         for (own, other) in [(self, other), (other, self)] {
-            let opaque = schema::opaque(&own.state_schema);
-            if opaque.contains("") {
-                let may_nest =
-                    |field: &&String| matches!(own.model.type_of_field(field), Type::Object | Type::Array | Type::Any);
-                paths.extend(own.model.state.keys().filter(may_nest).cloned());
+            let may_nest =
+                |field: &&String| matches!(own.model.type_of_field(field), Type::Object | Type::Array | Type::Any);
+            for opaque in schema::opaque(&own.state_schema) {
+                match opaque {
+                    Opaque::WholeState => paths.extend(own.model.state.keys().filter(may_nest).cloned()),
+                    Opaque::At(path) => paths.push(path),
+                }
             }
-            paths.extend(opaque);
             let unmatched = own.members.paths().filter(|member| !other.members.describes_parent(member));
             paths.extend(unmatched.filter_map(|member| Some(member.rsplit_once('.')?.0.to_owned())));
         }

@@ -26,9 +26,16 @@ pub(super) fn types(schema: &Value) -> BTreeMap<String, BTreeSet<&str>> {
     Walk::over(schema).map(|walk| walk.types).unwrap_or_default()
 }
 
-/// The paths of the values whose content the schema does not describe, such as `lines[].pay`. The empty path is the whole
-/// state, which a library that cannot describe it gives as `{"type": "object"}`.
-pub(super) fn opaque(schema: &Value) -> BTreeSet<String> {
+/// A value whose content the schema does not describe.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Opaque {
+    /// A library that cannot describe a state gives `{"type": "object"}`.
+    WholeState,
+    /// The value at a path such as `lines[].pay`.
+    At(String),
+}
+
+pub(super) fn opaque(schema: &Value) -> BTreeSet<Opaque> {
     Walk::over(schema).map(|walk| walk.opaque).unwrap_or_default()
 }
 
@@ -41,7 +48,7 @@ struct Walk<'s> {
     visited: usize,
     found: BTreeMap<String, Member>,
     types: BTreeMap<String, BTreeSet<&'s str>>,
-    opaque: BTreeSet<String>,
+    opaque: BTreeSet<Opaque>,
 }
 
 impl<'s> Walk<'s> {
@@ -74,7 +81,7 @@ impl<'s> Walk<'s> {
         // the root of a flat state's schema only lists the undos
         let is_about_value = !path.is_empty() || schema.get("type").is_some();
         if is_about_value && !describes_content(schema) {
-            self.opaque.insert(path.to_owned());
+            self.opaque.insert(if path.is_empty() { Opaque::WholeState } else { Opaque::At(path.to_owned()) });
         }
         self.follow_reference(schema, path, depth);
         for part in list(schema, "allOf") {

@@ -7,8 +7,24 @@ use super::{Deployed, Document, calls::Call, members::field_of};
 use std::collections::BTreeSet;
 
 impl Deployed {
+    pub(super) fn uncompared(&self, document: &Document, today: &Document) -> Vec<String> {
+        // another version describes their members, such as `lines[].price`, and `document` does not
+        let mut undescribed = BTreeSet::new();
+        for declared in self.versions_of(document.name()) {
+            undescribed.extend(document.members.undescribed(&declared.members));
+        }
+        undescribed.retain(|field| document.model.state.contains_key(*field));
+        let describe =
+            |field| format!("the fields within `{field}` are not compared, because this version has stored none");
+        let mut warnings = Vec::from_iter(undescribed.iter().map(describe));
+        if today.version() > document.version() {
+            warnings.extend(self.incomparable_inputs(document, today, &undescribed));
+        }
+        warnings
+    }
+
     /// What today's functions read from an older saga, and the descriptions of the two versions do not suffice to compare.
-    pub(super) fn uncompared_values(&self, document: &Document, today: &Document) -> Option<String> {
+    fn incomparable_inputs(&self, document: &Document, today: &Document, reported: &BTreeSet<&str>) -> Option<String> {
         let version = today.version();
         if today.lacks_description_of(document) {
             return Some(format!(
@@ -17,10 +33,8 @@ impl Deployed {
             ));
         }
         let read = BTreeSet::from_iter(today.model.calls().flat_map(Call::reads));
-        // those have their own warning
-        let undescribed = BTreeSet::from_iter(document.members.undescribed(&today.members));
         let mut paths = document.incomparable_with(today);
-        paths.retain(|path| read.contains(field_of(path)) && !undescribed.contains(field_of(path)));
+        paths.retain(|path| read.contains(field_of(path)) && !reported.contains(field_of(path)));
         if paths.is_empty() || self.runs_own_functions(document) {
             return None;
         }
@@ -29,18 +43,6 @@ impl Deployed {
              sure that version {version} reads their stored values correctly",
             Vec::from_iter(paths.iter().map(|path| format!("`{path}`"))).join(", ")
         ))
-    }
-
-    /// The fields whose members, such as `lines[].price`, another version describes, and `document` does not.
-    pub(super) fn uncompared_fields(&self, document: &Document) -> Vec<String> {
-        let mut fields = BTreeSet::new();
-        for declared in self.versions_of(document.name()) {
-            fields.extend(document.members.undescribed(&declared.members));
-        }
-        fields.retain(|field| document.model.state.contains_key(*field));
-        let describe =
-            |field| format!("the fields within `{field}` are not compared, because this version has stored none");
-        fields.into_iter().map(describe).collect()
     }
 }
 

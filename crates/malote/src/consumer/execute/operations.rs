@@ -74,7 +74,7 @@ impl<S: ServiceStore> Consumer<S> {
             "it has had no effect, and its compensation is waiting"
         } else if self.is_settled_by_own_saga(event, &address).await? {
             if !is_transactional {
-                self.report_attempt_after_skip(internal, message, &address.operation).await?;
+                self.report_running_attempt(internal, message, &address.operation).await?;
             }
             "its step is done or skipped, or its saga abandoned"
         } else {
@@ -108,24 +108,27 @@ impl<S: ServiceStore> Consumer<S> {
     }
 
     /// An operator cannot have allowed for an effect that was still running. Its failure does not prove that it has had no effect.
-    async fn report_attempt_after_skip(
+    async fn report_running_attempt(
         &self,
         internal: &dyn InternalStore,
         message: &RoutedMessage<'_, S>,
         operation: &OperationId,
     ) -> Result<(), StoreError> {
-        let entries = message.parked().map(|parked| parked.history.entries()).unwrap_or_default();
-        let Some(failure) = entries.iter().rfind(|entry| entry.attempt.is_some()) else { return Ok(()) };
+        let Some(attempts) = message.parked().map(|parked| &parked.history) else { return Ok(()) };
+        let Some(failure) = attempts.entries().iter().rfind(|entry| entry.attempt.is_some()) else { return Ok(()) };
+        // an attempt that got no response may have gone on after its failure was recorded
+        let ended_at = attempts.running_until().map_or(failure.at, |until| until.max(failure.at));
         let OperationId { saga, leg, .. } = operation;
         let history = self.heartbeat.idle(self.service.store.saga_log(*saga)).await?;
-        let skip =
-            history.iter().rfind(|row| row.entry.what == EntryKind::Skipped && row.entry.leg.as_ref() == Some(leg));
-        if skip.is_none_or(|skip| failure.at < skip.at) {
-            return Ok(());
-        }
+        let action = history.iter().rev().find_map(|row| match row.entry.what {
+            EntryKind::Skipped if row.entry.leg.as_ref() == Some(leg) => Some((row.at, "skipped that step")),
+            EntryKind::Abandoned => Some((row.at, "abandoned the saga")),
+            _ => None,
+        });
+        let Some((_, action)) = action.filter(|(at, _)| *at <= ended_at) else { return Ok(()) };
         let detail = format!(
-            "an effect of \"{leg}\" in saga {saga} was still running when an operator skipped that step, and has then failed; \
-             it may have succeeded at its provider"
+            "an effect of \"{leg}\" in saga {saga} may have been running when an operator {action}; its call has failed, \
+             but may have succeeded at its provider"
         );
         tracing::warn!(service = %self.service.name, %saga, "{detail}");
         let incident = Incident::new(IncidentKind::LateSuccess, &self.service.name, detail);

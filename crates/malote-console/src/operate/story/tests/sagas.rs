@@ -80,11 +80,16 @@ fn a_failed_call_of_a_function_is_one_item_with_its_saga_step_and_error() {
             "failing",
             "has been failing for 1m, 5 attempts so far, next in 10s: the bank is away",
         ),
+        (false, StepState::Undoing, "failing", "5 attempts so far, next in 10s: the bank is away"),
         (false, stuck.clone(), "outcome unknown", "next in 10s, and the saga is stuck: the bank is away"),
         (true, stuck, "outcome unknown", "after 2 attempts, and the saga is stuck: no such account"),
     ] {
-        let status = if state == StepState::Asked { Status::Running } else { Status::Stuck };
-        let leg = Leg { id: LegId::of("pay"), state, doing: Default::default(), undoing: None };
+        let (status, undoing) = match state {
+            StepState::Asked => (Status::Running, None),
+            StepState::Undoing => (Status::Compensating, Some(Default::default())),
+            _ => (Status::Stuck, None),
+        };
+        let leg = Leg { id: LegId::of("pay"), state, doing: Default::default(), undoing };
         let mut facts = with_saga(status, vec![leg], vec![logged(1, 1, EntryKind::Asked, Some("pay"), Some(id(1)))]);
         facts.events = vec![Event { saga: Some(id(9)), ..event(1, "shop", "buy.pay") }];
         let shop = &mut facts.services[0];

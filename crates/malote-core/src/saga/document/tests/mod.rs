@@ -2,6 +2,7 @@ mod descriptions;
 mod exemptions;
 mod idempotency_keys;
 mod loops;
+mod members;
 mod parallel;
 mod parsing;
 mod problems;
