@@ -73,6 +73,18 @@ def test_each_version_lists_its_real_undos() -> None:
     assert states_of(service) == {"cart": {"1": {"x-malote-undos": []}, "2": {"x-malote-undos": ["cart.pay.undo"]}}}
 
 
+def test_a_nullable_field_is_described_unless_its_default_is_null() -> None:
+    class Cart(BaseModel):
+        id: str
+        note: str | None = None
+        ceiling: int | None = 10**20
+        ticket: UUID | None = Field(default_factory=uuid4)
+        owner: str | None
+
+    described = {"ceiling": {"default": str(10**20)}, "ticket": {"required": True}, "owner": {"required": True}}
+    assert states_of(service_with(Cart)) == {"cart": {"1": {"x-malote-nullable": described}}}
+
+
 def test_each_version_describes_its_own_type() -> None:
     class Cost(BaseModel):
         cost: int

@@ -201,9 +201,13 @@ export class Registry<Route extends Subscription> {
     const states = new Map<string, Record<number, JsonSchema>>();
     for (const saga of sorted(this.#definitions)) {
       // A saga from an older copy of the package lacks these methods.
-      const [nested, undos] = [saga.nestedSchema?.(), saga.realUndos?.()];
-      const schema = undos ? { ...nested, "x-malote-undos": undos } : nested;
-      if (schema) states.set(saga.name, { ...states.get(saga.name), [saga.version]: schema });
+      const [undos, nullable] = [saga.realUndos?.(), saga.nullableFields?.()];
+      const schema = {
+        ...saga.nestedSchema?.(),
+        ...(undos && { "x-malote-undos": undos }),
+        ...(nullable && { "x-malote-nullable": nullable }),
+      };
+      if (Object.keys(schema).length > 0) states.set(saga.name, { ...states.get(saga.name), [saga.version]: schema });
     }
     return states.size > 0 ? `,"saga_states":${stringify(Object.fromEntries(states))}` : "";
   }

@@ -316,6 +316,14 @@ export class Saga<Input, State, Tx = never> extends Group<State, Tx> {
     return undos.length > 0 ? real.sort() : undefined;
   }
 
+  /** @internal The nullable fields whose absence does not mean null. A document states no default for them. */
+  nullableFields(): Record<string, object> | undefined {
+    const fields = [...this.messages.stateFields].filter(([, field]) => field.needsNull);
+    if (fields.length === 0 || this.functions.entries.size === 0) return undefined;
+    const describe = (value: unknown) => (value === undefined ? { required: true } : { default: stringify(value) });
+    return Object.fromEntries(fields.map(([name, field]) => [name, describe(field.default)]));
+  }
+
   /** @internal Its schema in `saga_states`, if any. */
   nestedSchema(): JsonSchema | undefined {
     return this.functions.entries.size > 0 ? nestedSchema(this.state, this.#jsonSchema) : undefined;

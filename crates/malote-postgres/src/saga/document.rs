@@ -220,7 +220,7 @@ impl Postgres {
 
     async fn save_state_schema(&self, tx: &mut PgConnection, of: &Document) -> Result<(), sqlx::Error> {
         let save = self.inner.sql.save_saga_state_schema.query().bind(of.name()).bind(i64::from(of.version()));
-        save.bind((!of.members().is_empty()).then(|| of.state_schema().to_string())).execute(tx).await.map(drop)
+        save.bind(of.has_description().then(|| of.state_schema().to_string())).execute(tx).await.map(drop)
     }
 }
 

@@ -10,7 +10,7 @@ from pydantic import BaseModel
 
 from .._sets import StableSchema, _children
 from ._builder import Saga
-from ._fields import _EMPTY, _resolve
+from ._fields import _EMPTY, Field, _resolve
 from ._functions import do_nothing
 
 _Json = dict[str, Any]
@@ -22,7 +22,7 @@ _BY_NAME = ("properties", "patternProperties", "$defs")
 def saga_states(sagas: Iterable[Saga[Any]]) -> dict[str, dict[str, _Json]]:
     states: dict[str, dict[str, _Json]] = {}
     for saga in sagas:
-        if schema := (state_schema(saga) or {}) | _real_undos(saga):
+        if schema := (state_schema(saga) or {}) | _real_undos(saga) | _nullable_fields(saga):
             states.setdefault(saga.name, {})[str(saga.version)] = schema
     return states
 
@@ -31,6 +31,20 @@ def _real_undos(saga: Saga[Any]) -> _Json:
     """A document does not tell them from the empty ones."""
     undos = [function for function in saga._messages.functions.values() if function._is_undo]
     return {"x-malote-undos": sorted(undo.type for undo in undos if undo.run is not do_nothing)} if undos else {}
+
+
+def _nullable_fields(saga: Saga[Any]) -> _Json:
+    """Those whose absence does not mean null. A document states no default for them."""
+    described = {name: _default(field) for name, field in saga._messages.state_fields.items() if field.needs_null}
+    return {"x-malote-nullable": described} if described and saga._messages.functions else {}
+
+
+def _default(field: Field) -> _Json:
+    if field.default is not None:
+        # JSON has no infinity
+        with suppress(ValueError):
+            return {"default": json.dumps(field.default, allow_nan=False)}
+    return {"required": True}
 
 
 def state_schema(saga: Saga[Any]) -> _Json | None:

@@ -86,7 +86,7 @@ impl Sagas {
     }
 
     pub(super) fn check(&self, map: &Map, declared: &[Document], database: &str, scanned: &mut Scanned) {
-        let deployed = Deployed::new(declared, []);
+        let deployed = Deployed::new(declared, settings::default_waivers());
         let stored = Vec::from_iter(self.documents.iter().map(|(_, document)| document.clone()));
         let mut needs = BTreeMap::new();
         for (saga, number) in &self.started {

@@ -225,6 +225,13 @@ impl Step {
         self.compares().find(|path| !other.compares().any(|tested| is_same(tested, path)))
     }
 
+    /// Whether both repeat for the elements of the same list, or neither repeats.
+    pub fn has_same_list(&self, other: &Self) -> bool {
+        let [own, others] =
+            [self, other].map(|step| step.each.as_ref().map(|each| (&each.source.root, &each.source.segments)));
+        own == others
+    }
+
     /// The fields that are read on entering the step, to decide whether it runs and which parts it has.
     pub fn entry_reads(&self) -> impl Iterator<Item = &str> {
         self.compares().chain(self.each.iter().map(|each| &each.source)).filter_map(Path::field)

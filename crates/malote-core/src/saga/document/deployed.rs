@@ -90,6 +90,11 @@ impl Deployed {
         Self { documents, waivers: waivers.into_iter().collect() }
     }
 
+    /// A release that had only this stored version, and no waiver.
+    pub(super) fn only(document: &Document) -> Self {
+        Self { documents: vec![document.clone()], waivers: Vec::new() }
+    }
+
     /// The highest version of each saga.
     pub fn versions(&self) -> BTreeMap<&str, u32> {
         // the lowest first, so that each higher version overwrites its saga's entry
@@ -255,8 +260,8 @@ impl Deployed {
         match self.substitute(document, call) {
             // these sagas have always got the function's own defaults, and go on doing so
             Some((today, _)) if have_run_together(document, today, stored) => None,
-            Some((today, today_call)) => add_defaults(today, today_call, payload),
-            None => add_defaults(document, call, payload),
+            Some((today, today_call)) => add_defaults(document, today, today_call, payload),
+            None => add_defaults(document, document, call, payload),
         }
     }
 
@@ -293,9 +298,14 @@ impl Deployed {
     }
 }
 
-/// Evaluates each missing input against a state that has only the document's defaults. `None` if none gets a value.
-fn add_defaults(document: &Document, call: Call<'_>, payload: &[u8]) -> Option<Vec<u8>> {
-    let defaults = State::new(&json::encode(&document.model.defaults).ok()?);
+/// Evaluates each missing input of `today`'s call against a state that has only defaults. `None` if none gets a value.
+fn add_defaults(document: &Document, today: &Document, call: Call<'_>, payload: &[u8]) -> Option<Vec<u8>> {
+    let mut defaults = today.model.defaults.clone();
+    // a nullable field that the saga's version has is missing because it is null
+    for field in today.fields_added_since(document) {
+        defaults.extend(today.default_of(field).constant().map(|default| (field.to_owned(), default)));
+    }
+    let defaults = State::new(&json::encode(&defaults).ok()?);
     let mut inputs: BTreeMap<String, Json> = serde_json::from_slice(payload).ok()?;
     let sent_count = inputs.len();
     // one input at a time, so that one without a default does not keep the others from getting theirs

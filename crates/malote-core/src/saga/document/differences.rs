@@ -8,7 +8,7 @@
 //! differences are safe:
 //!
 //! - a step's name, and the type that calls its function
-//! - an added or removed field of the state, with its default
+//! - an added or removed field of the state, with its default, unless functions read one of each kind
 //! - an added or removed input of a function
 //! - a function's result in an added field, or an optional one in a removed field
 //! - `unique_keys`, because a running saga must keep its idempotency keys
@@ -20,8 +20,8 @@
 
 use super::{
     Deployed, Document,
-    calls::{CONDITION_FIELD, Placed, are_same},
-    deployed::versions_between,
+    calls::{CONDITION_FIELD, Call, Placed, are_same},
+    defaults::FieldDefault,
     json::Json,
     members::field_of,
     model::{End, Request, Step},
@@ -34,9 +34,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 impl Deployed {
     /// The differences that may be harmless, and the fields that could not be compared. The fields in `reported`
-    /// already have a hazard, and are not warned of again.
+    /// already have a hazard, and are not warned of again, unless a waiver excuses it.
     pub fn warnings(&self, document: &Document, reported: &BTreeSet<String>) -> Vec<String> {
         let Some(today) = self.versions_of(document.name()).next() else { return Vec::new() };
+        let reported = &BTreeSet::from_iter(reported.iter().filter(|field| !self.waives(document, field)).cloned());
         let mut warnings = Vec::new();
         // with its own functions, a saga behaves as its version always has
         if !self.runs_own_functions(document) {
@@ -48,6 +49,7 @@ impl Deployed {
                 ));
             }
             warnings.extend(comparison.top_level());
+            warnings.extend(comparison.added_inputs());
             warnings.extend(comparison.narrowed_members());
             warnings.extend(comparison.added_and_removed_steps());
             warnings.extend(comparison.order());
@@ -60,31 +62,6 @@ impl Deployed {
         warnings.extend(self.changed_undos(document));
         warnings.extend(self.uncompared(document, today));
         warnings
-    }
-
-    /// A waiver for one of the `reported` fields may have been written for the default of an earlier version.
-    pub fn changed_defaults(
-        &self,
-        document: &Document,
-        stored: &[Document],
-        reported: &BTreeSet<String>,
-    ) -> Vec<String> {
-        let Some(today) = self.versions_of(document.name()).next() else { return Vec::new() };
-        let between = versions_between(document, today, stored);
-        let warning = |field: &String| {
-            let differs = |other: &&&Document| {
-                let is_field = other.model.state.contains_key(field);
-                let is_member = other.members.get(field).is_some();
-                (is_field && !are_same(&other.model.defaults.get(field), &today.model.defaults.get(field)))
-                    || (is_member && other.members.get(field) != today.members.get(field))
-            };
-            let (earlier, version) = (between.iter().find(differs)?.version(), today.version());
-            Some(format!(
-                "they get the default of `{field}` from version {version}, which differs from that of version {earlier}; check that \
-                 any waiver for it still holds"
-            ))
-        };
-        reported.iter().filter(|field| !document.model.state.contains_key(*field)).filter_map(warning).collect()
     }
 
     /// The undos that have become real or empty, which the documents do not show. A higher version's removal is a hazard.
@@ -147,6 +124,28 @@ impl<'d> Comparison<'d> {
             }
         }
         warnings
+    }
+
+    /// The new fields that today's functions read, and whose default may be wrong although there is no hazard.
+    fn added_inputs(self) -> Vec<String> {
+        let [old_inputs, new_inputs] =
+            [self.document, self.today].map(|it| BTreeSet::from_iter(it.model.calls().flat_map(Call::reads)));
+        let removed = self.document.fields_added_since(self.today).find(|field| old_inputs.contains(field));
+        let added = self.today.fields_added_since(self.document);
+        let warning = |field| match (removed, self.today.default_of(field)) {
+            (Some(removed), _) => Some(format!(
+                "they get the default of `{field}`, and no function reads their `{removed}`; if that is a renamed field, \
+                 keep their own functions"
+            )),
+            (None, FieldDefault::Unknown) => Some(format!(
+                "they get the default of `{field}` from each function's input type; make sure that it is the same constant in all"
+            )),
+            (None, _) => None,
+        };
+        added
+            .filter(|field| new_inputs.contains(field) && !self.reported.contains(*field))
+            .filter_map(warning)
+            .collect()
     }
 
     /// The members with a value, or without one, that today's functions would reject.
@@ -219,10 +218,7 @@ impl<'d> Comparison<'d> {
         let mut kept = BTreeSet::new();
         for step in self.today.model.steps() {
             // two of today's steps may send the command of one former step, which runs only once
-            let is_added = self.former(step).is_none_or(|(_, former)| !kept.insert(&former.name));
-            // a hazard about a field that the new step sets has already told of this step
-            let is_reported = self.reported.iter().any(|field| step.writes(field));
-            if is_added && !is_reported {
+            if self.former(step).is_none_or(|(_, former)| !kept.insert(&former.name)) {
                 let name = &step.name;
                 warnings
                     .push(format!("they will not run the step {name:?} of version {version}, unless you upgrade them"));

@@ -28,7 +28,7 @@ pub struct Hazard {
 }
 
 /// Why the function is unsafe for an instance of the old version.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq)]
 pub(super) enum Cause {
     /// The function reads the result of this step, which the instance lacks or runs later.
     ReadsAddedResult(String),

@@ -15,6 +15,7 @@
 use super::{
     Document,
     calls::{CONDITION_FIELD, Call, Placed, Renames, Role, are_same, is_decision},
+    defaults::FieldDefault,
     hazard::{Cause, Hazard},
     members::{Members, field_of},
     model::{End, Model, Step},
@@ -26,6 +27,7 @@ use crate::saga::Status;
 /// A call, with the version that it belongs to.
 #[derive(Clone, Copy)]
 pub(super) struct Side<'d> {
+    pub document: &'d Document,
     pub model: &'d Model,
     pub members: &'d Members,
     pub call: Call<'d>,
@@ -36,7 +38,7 @@ pub(super) struct Side<'d> {
 impl<'d> Side<'d> {
     pub fn new(document: &'d Document, call: Call<'d>) -> Self {
         let has_real_undo = call.step().and_then(|step| document.undoes(step));
-        Self { model: &document.model, members: &document.members, call, has_real_undo }
+        Self { document, model: &document.model, members: &document.members, call, has_real_undo }
     }
 
     /// The list for each of whose elements the function is called.
@@ -189,11 +191,10 @@ impl Pair<'_> {
 
     /// A function for a whole list must not be called for each element, nor for those of another list.
     fn other_parts(&self) -> Option<Hazard> {
-        let list = match (self.old.list(), self.new.list()) {
-            (None, None) => return None,
-            (Some(old), Some(new)) if old.root == new.root && old.segments == new.segments => return None,
-            (_, Some(list)) | (Some(list), None) => list,
-        };
+        if self.old.call.step()?.has_same_list(self.new.call.step()?) {
+            return None;
+        }
+        let list = self.new.list().or(self.old.list())?;
         Some(self.hazard(list.field()?, Cause::OtherParts))
     }
 
@@ -266,13 +267,18 @@ impl Pair<'_> {
         if let Some(former) = self.removed_input() {
             return Some(self.hazard(field, Cause::Replaces(former.to_owned())));
         }
-        let default = self.new.model.defaults.get(field);
-        let is_required = self.new.model.state.get(field).is_some_and(|declared| !declared.is_optional);
-        if is_required && default.is_none() {
-            return Some(self.hazard(field, Cause::NoConstantDefault));
-        }
+        let default = match self.new.document.default_of(field) {
+            FieldDefault::NotConstant => return Some(self.hazard(field, Cause::NoConstantDefault)),
+            default => default.constant(),
+        };
+        // the default of a nullable field is stored only since release 0.7.0
+        let is_nullable = !self.new.model.defaults.contains_key(field);
+        let differs = |version: &Document| match version.default_of(field).constant() {
+            None if is_nullable => false,
+            other => !are_same(&other, &default),
+        };
         let mut declaring = self.between.iter().filter(|version| version.model.state.contains_key(field));
-        let differing = declaring.find(|version| !are_same(&version.model.defaults.get(field), &default))?;
+        let differing = declaring.find(|version| differs(version))?;
         Some(self.hazard(field, Cause::ChangedDefault(differing.version())))
     }
 

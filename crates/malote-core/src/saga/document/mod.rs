@@ -24,6 +24,7 @@ mod check;
 mod compile;
 mod condition;
 mod decimal;
+mod defaults;
 mod deployed;
 mod differences;
 mod duration;
@@ -58,6 +59,7 @@ mod undo_order;
 mod undos;
 mod upgrade;
 mod value;
+mod waived;
 mod warnings;
 
 pub use added_undos::AddedUndo;

@@ -177,7 +177,8 @@ impl<'m> Function<'m> {
 
     /// A document does not say so, but a function that takes the whole state gets every field.
     fn takes_whole_state(self, model: &Model) -> bool {
-        let inputs = self.inputs();
+        // an element of a list is no declaration of that list
+        let inputs = BTreeSet::from_iter(self.request.fields.paths().into_iter().filter_map(Path::field));
         self.step.is_function()
             && model.state.keys().all(|field| field.starts_with(CONDITION_FIELD) || inputs.contains(&**field))
     }

@@ -31,7 +31,7 @@ pub(super) fn result_readers(document: &Document, placed: Placed<'_>) -> Vec<Res
     let fields = Vec::from_iter(targets([&step.request]).map(|(field, _)| field));
     let reader = |(_, other): Placed<'_>| {
         // a document does not say so, but a function that takes the whole state gets every field
-        let takes_all = model.state.keys().all(|field| field.starts_with(CONDITION_FIELD) || other.undo_reads(field));
+        let takes_all = model.state.keys().all(|field| field.starts_with(CONDITION_FIELD) || other.undo_sends(field));
         // an empty undo has its step's inputs, which say nothing about those of a later version's real one
         let takes_all = takes_all && document.undoes(other) != Some(false);
         let is_certain = !other.is_function() || !takes_all || fields.iter().any(|field| other.undo_writes(field));

@@ -93,15 +93,48 @@ fn a_member_that_accepts_less_than_before_is_reported() {
 }
 
 #[test]
-fn neither_a_waiver_nor_own_functions_hide_a_later_change() {
+fn a_waiver_hides_no_later_change() {
     let stored = [parse(&first()), parse(&second(add_tax))];
-    for (default, is_named) in [(7, false), (200, true)] {
+    let cases: [(Change, &str); 4] = [
+        (|_| (), ""),
+        (|it| it["defaults"]["new"] = 200.into(), "differs from that of version 2"),
+        (|it| it["steps"][2]["name"] = "duty".into(), "another hazard than the one of version 2"),
+        (
+            |it| {
+                let levy = json!({"name": "levy", "send": "tax", "stuck_on_failure": true, "done": ["new"], "nothing_to_undo": true});
+                it["steps"].as_array_mut().unwrap().insert(3, levy);
+            },
+            "will not run the step \"levy\"",
+        ),
+    ];
+    for (change, expected) in cases {
         let mut third = second(add_tax);
-        (third["version"], third["defaults"]["new"]) = (3.into(), default.into());
-        let warnings =
-            deploy(&third, &json!({}), &["new"]).changed_defaults(&stored[0], &stored, &["new".into()].into());
-        assert_eq!(warnings.concat().contains("differs from that of version 2"), is_named);
+        third["version"] = 3.into();
+        change(&mut third);
+        let deployed = deploy(&third, &json!({}), &["new"]);
+        let mut warnings = deployed.outdated_waivers(&stored[0], &stored);
+        warnings.extend(deployed.warnings(&stored[0], &["new".into()].into()));
+        warnings.retain(|warning| !warning.contains("will not run the step \"tax\""));
+        assert!(warnings.concat().contains(expected) && warnings.is_empty() == expected.is_empty(), "{warnings:?}");
     }
+}
+
+#[test]
+fn a_field_that_another_function_reads_under_a_new_name_is_reported() {
+    let mut old = first();
+    old["steps"][0]["fields"] = json!(["id", "coupon?"]);
+    for (version, is_reported) in [(&old, true), (&first(), false)] {
+        let new = second(|it| {
+            it["state"].as_object_mut().unwrap().remove("coupon");
+            it["steps"][2]["fields"] = json!(["cents", "new"]);
+        });
+        let warnings = deploy(&new, &json!({}), &[]).warnings(&parse(version), &[].into()).concat();
+        assert_eq!(warnings.contains("default of `new`, and no function reads their `coupon`"), is_reported);
+    }
+}
+
+#[test]
+fn own_functions_hide_no_change_of_a_deferred_result() {
     for (name, is_named) in [("code", false), ("coupon", true)] {
         let (mut old, mut new) = (first(), second(|_| {}));
         old["steps"][2]["done"] = json!({"coupon": "reply.code?"});

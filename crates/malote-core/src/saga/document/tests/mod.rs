@@ -3,6 +3,7 @@ mod exemptions;
 mod idempotency_keys;
 mod loops;
 mod members;
+mod nullable_defaults;
 mod parallel;
 mod parsing;
 mod problems;

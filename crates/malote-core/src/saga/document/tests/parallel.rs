@@ -47,6 +47,19 @@ fn a_saga_is_stuck_if_no_order_of_calls_gives_the_inputs() {
 }
 
 #[test]
+fn a_loop_that_declares_every_field_but_its_list_does_not_take_the_whole_state() {
+    let fields = "'id':'state.id','n':'state.n','flag':'state.flag','x':'state.x?','y':'state.y?','map':'state.map?'";
+    let each = format!(
+        "{{SEND,'name':'a','stuck_on_failure':true,'each':{{'in':'state.list'}},'fields':{{{fields},'item':'part'}},'done':['n']}}"
+    );
+    let other = "{SEND,'name':'b','stuck_on_failure':true,'fields':['n'],'done':['flag']}";
+    let mut run = Run::start(&document(&format!("{{'parallel':[{each},{other}]}}")), "{'id':'k','list':['p']}");
+    run.reply("did", "{'n':1}");
+    run.reply("did", "{'flag':true}");
+    assert_eq!(run.instance.status, Status::Stuck);
+}
+
+#[test]
 fn a_condition_counts_as_a_read_once_it_no_longer_holds() {
     for (limit, expected) in [(1, Status::Stuck), (9, Status::Completed)] {
         let step = |name, when, changes| {

@@ -161,6 +161,21 @@ fn an_upgrade_names_the_cause_of_its_refusal() {
 }
 
 #[test]
+fn a_step_whose_parts_have_begun_cannot_move_to_another_list_of_equal_length() {
+    let [from, to] = [(1, "wishes"), (2, "offers")].map(|(version, list)| {
+        let mut document = first();
+        document["version"] = version.into();
+        document["defaults"] = json!({"wishes": ["a"], "offers": ["b"]});
+        document["state"]["wishes"] = "array".into();
+        document["state"]["offers"] = "array".into();
+        document["steps"][0]["each"] = json!({"in": format!("state.{list}"), "by_position": true});
+        parse(&document)
+    });
+    let refusal = Upgrade::new(&from, &to).apply(&run(&from, &[])).unwrap_err();
+    assert!(refusal.contains("has another `each`"), "{refusal}");
+}
+
+#[test]
 fn an_upgrade_keeps_a_deadline_and_inserts_a_step_before_a_function_that_was_not_called() {
     let (from, to) = (parse(&first()), parse(&second(add_tax)));
     let upgrade = Upgrade::new(&from, &to);

@@ -10,7 +10,7 @@
 use super::{Check, Upgrade, legs_of};
 use crate::saga::{
     Instance, Leg,
-    document::{State, json, members::field_of, model::Step},
+    document::{State, defaults::FieldDefault, json, members::field_of, model::Step},
 };
 
 impl Upgrade<'_> {
@@ -40,11 +40,28 @@ impl Upgrade<'_> {
         self.old_members.missing_in(self.new_members).find(|member| self.old_members.has_value(member, state))
     }
 
+    /// Gives each new nullable field the default that the target's library has described.
+    pub(super) fn add_nullable_defaults(&self, state: &mut State) -> Check {
+        for (field, default) in &self.new_fields {
+            let is_nullable = self.to.state.get(*field).is_some_and(|declared| declared.is_optional);
+            match default {
+                _ if !is_nullable || state.get(field).is_some() => {}
+                FieldDefault::Constant(value) => state.update(self.to, "", [(*field, value.clone())].into())?,
+                FieldDefault::NotConstant => {
+                    let version = self.to.version;
+                    return Err(format!("the new field `{field}` has no constant default in version {version}"));
+                }
+                FieldDefault::Null | FieldDefault::Unknown => {}
+            }
+        }
+        Ok(())
+    }
+
     /// Refuses a new field that a function would get as null instead of its default.
     ///
     /// Suppose that the target adds `note`, which may be null and defaults to "none". The application's library fills
     /// that in when it starts a saga, so the document states no default and passes the field as `nullable`. An upgraded
-    /// saga has not had such a start, so the function would get null.
+    /// saga has not had such a start, so the function would get null, unless the library has described the default.
     pub(super) fn check_new_fields(&self, state: &State) -> Check {
         let version = self.to.version;
         let inputs = self.to.calls().flat_map(|call| call.inputs.0.values());

@@ -14,7 +14,9 @@ mod messages;
 mod position;
 
 use super::{
-    Document, State, forecast,
+    Document, State,
+    defaults::FieldDefault,
+    forecast,
     members::Members,
     model::{Model, Step},
     undos,
@@ -32,6 +34,8 @@ pub struct Upgrade<'d> {
     /// The fields within the state's fields, such as `lines[].price`.
     old_members: &'d Members,
     new_members: &'d Members,
+    /// The fields that the target adds.
+    new_fields: Vec<(&'d str, FieldDefault)>,
     /// The steps whose real undos the target lacks.
     removed_undos: Vec<&'d str>,
     /// The target, compiled.
@@ -47,6 +51,7 @@ impl<'d> Upgrade<'d> {
             to: &to.model,
             old_members: from.members(),
             new_members: to.members(),
+            new_fields: to.fields_added_since(from).map(|field| (field, to.default_of(field))).collect(),
             removed_undos: undos::lacking_in(from, to),
             saga: to.saga(),
             kept_conditions: &[],
@@ -93,6 +98,7 @@ impl<'d> Upgrade<'d> {
         self.check_divided_results(&instance)?;
         self.check_undos(&instance)?;
         self.check_dropped_fields(&instance.state)?;
+        self.add_nullable_defaults(&mut instance.state)?;
         self.check_new_fields(&instance.state)?;
 
         // the remaining checks see the state with the target's defaults

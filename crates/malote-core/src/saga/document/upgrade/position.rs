@@ -142,6 +142,10 @@ impl Upgrade<'_> {
         }
         let name = &new.name;
         let version = self.to.version;
+        // parts are named by position or by a field, so those of another list may have the same names
+        if !old.has_same_list(new) && legs.iter().any(|leg| leg.id.part.is_some()) {
+            return Err(format!("it has begun the parts of {name:?}, which has another `each` in version {version}"));
+        }
         // only today's state is known, so it must still have the values that the step saw
         if let Some(field) = new.entry_reads().find(|field| self.may_have_changed_since(stage, field, instance)) {
             return Err(format!(

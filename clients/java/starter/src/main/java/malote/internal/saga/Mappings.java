@@ -35,6 +35,15 @@ final class Mappings {
     return !name.equals(draft.key) && isOptional(name) && !draft.defaults.containsKey(name);
   }
 
+  /** The nullable fields that have a default in Kotlin, which reflection cannot read. */
+  Map<String, Object> unknownDefaults() {
+    var described = new TreeMap<String, Object>();
+    state.forEach((name, field) -> {
+      if (field.isNullable() && field.hasDefault() && mayBeUnset(name)) described.put(name, Map.of());
+    });
+    return described;
+  }
+
   /** Returns the mapping that builds a payload, and adds the fields that it may lack to {@code omitted}. */
   Map<String, Object> outgoing(MessageType message, Map<String, Object> given, Set<String> omitted) {
     var fields = json.fields(message.body());

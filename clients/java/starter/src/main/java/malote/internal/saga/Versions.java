@@ -82,6 +82,8 @@ public final class Versions {
       var undos = saga.functions.values().stream().filter(it -> it.isUndo() && it.renamedTo == null).toList();
       if (!undos.isEmpty())
         entry.put("x-malote-undos", undos.stream().filter(it -> !it.isEmpty()).map(it -> it.message().type()).toList());
+      var nullable = saga.mappings.unknownDefaults();
+      if (!nullable.isEmpty() && !saga.functions.isEmpty()) entry.put("x-malote-nullable", nullable);
       if (!entry.isEmpty())
         states.computeIfAbsent(saga.draft.name, name -> new TreeMap<>()).put("" + saga.draft.version, entry);
     }
