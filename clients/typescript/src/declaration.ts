@@ -106,7 +106,7 @@ export class Registry<Route extends Subscription> {
   readonly #versions = new Versions<Route>();
   readonly #definitions = new Map<
     string,
-    Pick<Saga<never, unknown>, "name" | "version" | "nestedSchema" | "realUndos">
+    Pick<Saga<never, unknown>, "name" | "version" | "nestedSchema" | "nullableFields" | "realUndos">
   >();
   #json: Buffer | undefined;
   /** The member `saga_states` as text, which is empty if there is none. */
