@@ -16,14 +16,16 @@ from typing import IO
 from urllib.parse import unquote, urlsplit
 
 TIMEOUT_SECONDS = 60
+# A start needs seconds of processor time, and shares the processors with other suites and with compilers.
+START_SECONDS = 300
 
 
-def wait_for[T](what: str, probe: Callable[[], T | None], interval: float = 0.005) -> T:
+def wait_for[T](what: str, probe: Callable[[], T | None], interval: float = 0.005, seconds: int = TIMEOUT_SECONDS) -> T:
     """Returns the first result that is not empty or false."""
-    deadline = time.monotonic() + TIMEOUT_SECONDS
+    deadline = time.monotonic() + seconds
     while not (result := probe()):
         if time.monotonic() > deadline:
-            raise TimeoutError(f"waited {TIMEOUT_SECONDS} s for {what}")
+            raise TimeoutError(f"waited {seconds} s for {what}")
         time.sleep(interval)
     return result
 
@@ -81,7 +83,12 @@ class Application:
             self.kill()
             started = running(self._command, {**self._variables, **variables}, stdout=output, stderr=log)
             self._process = self._stack.enter_context(started)
-            self._port = int(wait_for("the line `listening on PORT`", self._find_port)[1])
+            try:
+                self._port = int(wait_for("the line `listening on PORT`", self._find_port, 0.02, START_SECONDS)[1])
+            except TimeoutError:
+                # the next scenario starts another, instead of failing on the former port
+                self.kill()
+                raise
 
     @contextmanager
     def restarted(self, **variables: str) -> Iterator[None]:

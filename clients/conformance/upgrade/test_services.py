@@ -18,7 +18,7 @@ from urllib.parse import urlsplit
 import psycopg
 import pytest
 
-from harness.process import TIMEOUT_SECONDS, environment, require_running, running, wait_for
+from harness.process import START_SECONDS, TIMEOUT_SECONDS, environment, require_running, running, wait_for
 from harness.system import database
 from harness.web import Request
 
@@ -139,7 +139,7 @@ def malote_dev(release: Path, folder: Path, services: Mapping[str, str], is_stri
             require_running("malote dev", process)
             return "| ready;" in output.read_text()
 
-        wait_for("malote dev to be ready", is_ready)
+        wait_for("malote dev to be ready", is_ready, 0.02, START_SECONDS)
         yield Project(folder, process, stores)
 
 

@@ -73,7 +73,7 @@ def test_each_version_lists_its_real_undos() -> None:
     assert states_of(service) == {"cart": {"1": {"x-malote-undos": []}, "2": {"x-malote-undos": ["cart.pay.undo"]}}}
 
 
-def test_a_nullable_field_is_described_unless_its_default_is_null() -> None:
+def test_the_default_of_each_nullable_field_is_described() -> None:
     class Cart(BaseModel):
         id: str
         note: str | None = None
@@ -81,7 +81,12 @@ def test_a_nullable_field_is_described_unless_its_default_is_null() -> None:
         ticket: UUID | None = Field(default_factory=uuid4)
         owner: str | None
 
-    described = {"ceiling": {"default": str(10**20)}, "ticket": {"required": True}, "owner": {"required": True}}
+    described: dict[str, object] = {
+        "ceiling": {"default": str(10**20)},
+        "ticket": {"required": True},
+        "owner": {"required": True},
+    }
+    described["note"] = {"default": "null"}
     assert states_of(service_with(Cart)) == {"cart": {"1": {"x-malote-nullable": described}}}
 
 

@@ -38,11 +38,11 @@ test("a flat state, or a saga without functions, is not described", async () => 
   assert.equal(await statesOf(service), undefined);
 });
 
-test("a nullable field is described unless its default is null", async () => {
+test("the default of each nullable field is described", async () => {
   const described = async (value: z.ZodType) => (await versionsOf(stateWith(value)))?.[1]["x-malote-nullable"].value;
   const text = z.string().nullable();
-  assert.equal(await described(text.default(null)), undefined);
-  assert.equal(await described(text.optional()), undefined);
+  assert.deepEqual(await described(text.default(null)), { default: "null" });
+  assert.deepEqual(await described(text.optional()), { default: "null" });
   assert.deepEqual(await described(text.default("none")), { default: '"none"' });
   assert.deepEqual(await described(text.default(randomUUID)), { required: true });
   assert.deepEqual(await described(text), { required: true });

@@ -118,15 +118,16 @@ ON CONFLICT (consumer, id) DO NOTHING
 -- Suppose that a command has failed and waits for its next attempt, and that its saga gives up and sends the compensation. That is
 -- parked behind the command, and would have to wait too. So this makes the lanes $2, $3 of consumer $1 due at once if their first
 -- message is such a command, and a later one makes its wait pointless:
---   * its compensation, if the command's type is in $4, whose handlers have no effect outside their transaction; or
+--   * its compensation, if the command's type is in $4, whose handlers have no effect outside their transaction;
 --   * a resend, if the command is from the consumer's own saga, and has failed or timed out. A command whose handler has only asked to be
---     called again later keeps its wait.
+--     called again later keeps its wait; or
+--   * any message, such as a loop's next element, if the command is from the consumer's own saga, and an operator has skipped its step.
 -- The statement has four parts:
 --   * `asked` lists the lanes. Its LIMIT cuts nothing off, but makes the planner look up each lane by its key.
 --   * `head` is the lane's first message. It awaits a retry if no attempt is in progress (`begun`), and it waits neither for a rate or
 --     concurrency limit or a pause (`limited`) nor for another release that has its handler (`unhandled`).
 --   * `locked` locks the lane. It omits one that was claimed meanwhile, which renews its `epoch`, or that a dead letter blocks (`held`).
---   * `later` searches the lane for the compensation or the resend.
+--   * `later` searches the lane for such a message. An operation begins with its saga's ID, and ends with its step.
 -- All these lanes exist, so nothing is inserted. It is an upsert because that always uses the primary key, unlike a join.
 INSERT INTO malote.lane (consumer, topic, key, due_at)
 SELECT a.consumer, a.topic, a.key, malote.clock()
@@ -151,5 +152,9 @@ SELECT a.consumer, a.topic, a.key, malote.clock()
                        FROM malote.parked q WHERE q.consumer = a.consumer AND q.topic = a.topic AND q.key = a.key
                       ORDER BY q.n LIMIT 1000) AS later
          WHERE (head.is_transactional AND later.undoes = head.operation)
-            OR (head.is_of_own_saga AND head.has_failed_or_timed_out AND later.n <> head.n AND later.operation = head.operation))
+            OR (head.is_of_own_saga AND head.has_failed_or_timed_out AND later.n <> head.n AND later.operation = head.operation)
+            OR (head.is_of_own_saga AND later.n <> head.n AND EXISTS (
+                    SELECT FROM malote.saga_log s
+                     WHERE s.saga = substring(encode(head.operation, 'escape') FROM '^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}')::uuid
+                       AND s.what = 'skipped' AND position(convert_to(':' || s.leg, 'UTF8') IN head.operation) > 0)))
 ON CONFLICT (consumer, topic, key) DO UPDATE SET due_at = excluded.due_at

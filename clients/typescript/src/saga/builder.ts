@@ -316,12 +316,16 @@ export class Saga<Input, State, Tx = never> extends Group<State, Tx> {
     return undos.length > 0 ? real.sort() : undefined;
   }
 
-  /** @internal The nullable fields whose absence does not mean null. A document states no default for them. */
+  /** @internal The defaults of the nullable fields, which a document does not state. */
   nullableFields(): Record<string, object> | undefined {
-    const fields = [...this.messages.stateFields].filter(([, field]) => field.needsNull);
+    const fields = [...this.messages.stateFields].filter(([, field]) => field.isNullable);
     if (fields.length === 0 || this.functions.entries.size === 0) return undefined;
-    const describe = (value: unknown) => (value === undefined ? { required: true } : { default: stringify(value) });
-    return Object.fromEntries(fields.map(([name, field]) => [name, describe(field.default)]));
+    return Object.fromEntries(
+      fields.map(([name, field]) => {
+        const value = field.needsNull ? field.default : null;
+        return [name, value === undefined ? { required: true } : { default: stringify(value) }];
+      }),
+    );
   }
 
   /** @internal Its schema in `saga_states`, if any. */

@@ -44,7 +44,7 @@ pub trait Lanes {
     /// redriven and attempted commands stay.
     fn merge_repeats<'a>(&'a self, consumer: &'a str, lanes: &'a [Lane]) -> InspectFuture<'a, ()>;
     /// Makes those of these lanes due whose head is a failed command: of one of `kinds`, with its compensation behind it, or of
-    /// the consumer's own saga, with a resend behind it.
+    /// the consumer's own saga, with a resend behind it or after an operator's skip.
     fn wake_commands<'a>(&'a self, consumer: &'a str, lanes: &'a [Lane], kinds: &'a [String]) -> InspectFuture<'a, ()>;
     /// Whether a claimed command is transactional or known to have had no call, and its compensation waits behind it.
     fn may_skip(&self, n: i64, is_transactional: bool) -> InspectFuture<'_, bool>;

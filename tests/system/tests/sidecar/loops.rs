@@ -52,6 +52,30 @@ async fn elements_are_sent_in_order_and_wait_together_for_their_deferred_replies
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn the_next_element_does_not_wait_for_the_backoff_of_a_skipped_one() {
+    let Some(mut scene) = Scene::start(&["--command", "book"]).await else { return };
+    // only a declaration tells the sidecar that the command calls its saga's own function
+    scene.terminate().await;
+    let settings = "declaration = 'job.json'\nsidecar.limits.book.first_backoff = '10m'";
+    let answers = json!([{"type": "book", "topic": "book", "done": "book.done"}]);
+    scene.declare(settings, &json!({"service": "app", "answers": answers, "sagas": [booking()]}));
+    scene.fleet.restart(0);
+    scene.fleet.ready(0).await;
+    scene.start_rooms(1).await;
+    scene.next().await.answer(500, &[]);
+    scene.until_rows("SELECT what FROM malote.parked WHERE attempts > 0", 1).await;
+    scene.act("skip 1 --step book#3");
+    // the jitter may have allowed another attempt before the skip
+    loop {
+        let call = scene.next().await;
+        if call.n() == 1 {
+            break;
+        }
+        call.answer(500, &[]);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn loops_begin_and_resume_only_once_no_process_of_an_earlier_release_may_run() {
     let Some(scene) = Scene::start(&["--command", "book"]).await else { return };
     let until_built = async |times| {

@@ -34,13 +34,13 @@ def _real_undos(saga: Saga[Any]) -> _Json:
 
 
 def _nullable_fields(saga: Saga[Any]) -> _Json:
-    """Those whose absence does not mean null. A document states no default for them."""
-    described = {name: _default(field) for name, field in saga._messages.state_fields.items() if field.needs_null}
+    """A document states no default for them."""
+    described = {name: _default(field) for name, field in saga._messages.state_fields.items() if field.is_nullable}
     return {"x-malote-nullable": described} if described and saga._messages.functions else {}
 
 
 def _default(field: Field) -> _Json:
-    if field.default is not None:
+    if field.default is not None or not field.needs_null:
         # JSON has no infinity
         with suppress(ValueError):
             return {"default": json.dumps(field.default, allow_nan=False)}

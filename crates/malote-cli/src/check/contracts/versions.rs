@@ -64,6 +64,7 @@ pub(super) fn check(document: &Document, deployed: &Deployed, stored: &[Document
     }
     let mut warnings = deployed.warnings(document, &fields);
     warnings.extend(deployed.outdated_waivers(document, stored));
+    warnings.extend(deployed.unversioned_defaults(document, stored));
     warnings.extend(deployed.withheld_undos(document, stored));
     let today = deployed.highest_versions().filter(|today| today.name() == saga);
     warnings.extend(today.flat_map(|today| document.added_in_replies(today)));

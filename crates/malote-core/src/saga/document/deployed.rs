@@ -13,13 +13,14 @@
 //! such versions is *tolerated*, because those sagas already run with today's functions.
 
 use super::{
-    Document, Hazard, State,
+    Document, Hazard,
     calls::{Call, Renames, Role, are_same},
+    defaults::missing_input,
     hazards::{Pair, Side},
     json::{self, Json},
     members::field_of,
     node::Node,
-    path::{Path, Scope},
+    path::Path,
 };
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
@@ -257,12 +258,25 @@ impl Deployed {
         stored: &[Document],
     ) -> Option<Vec<u8>> {
         let call = document.model.call(kind)?;
-        match self.substitute(document, call) {
+        let answering = match self.substitute(document, call) {
             // these sagas have always got the function's own defaults, and go on doing so
-            Some((today, _)) if have_run_together(document, today, stored) => None,
-            Some((today, today_call)) => add_defaults(document, today, today_call, payload),
-            None => add_defaults(document, document, call, payload),
+            Some((today, _)) if have_run_together(document, today, stored) => return None,
+            Some(substitute) => substitute,
+            None => (document, call),
+        };
+        let mut inputs: BTreeMap<String, Json> = serde_json::from_slice(payload).ok()?;
+        let sent_count = inputs.len();
+        for name in answering.1.inputs.0.keys() {
+            if !inputs.contains_key(name)
+                && let Some(value) = missing_input((document, call), answering, name)
+            {
+                inputs.insert(name.clone(), value);
+            }
         }
+        if inputs.len() == sent_count {
+            return None;
+        }
+        Some(json::encode(&inputs).ok()?.get().into())
     }
 
     /// The highest first.
@@ -296,35 +310,6 @@ impl Deployed {
         }
         None
     }
-}
-
-/// Evaluates each missing input of `today`'s call against a state that has only defaults. `None` if none gets a value.
-fn add_defaults(document: &Document, today: &Document, call: Call<'_>, payload: &[u8]) -> Option<Vec<u8>> {
-    let mut defaults = today.model.defaults.clone();
-    // a nullable field that the saga's version has is missing because it is null
-    for field in today.fields_added_since(document) {
-        defaults.extend(today.default_of(field).constant().map(|default| (field.to_owned(), default)));
-    }
-    let defaults = State::new(&json::encode(&defaults).ok()?);
-    let mut inputs: BTreeMap<String, Json> = serde_json::from_slice(payload).ok()?;
-    let sent_count = inputs.len();
-    // one input at a time, so that one without a default does not keep the others from getting theirs
-    for name in call.inputs.0.keys() {
-        if inputs.contains_key(name) {
-            continue;
-        }
-        let input = call.inputs.select(|other, _| other == name);
-        let Ok(values) = input.evaluate(Scope::of(&defaults)) else { continue };
-        for (name, value) in values {
-            if json::is_set(&value) {
-                inputs.insert(name.to_owned(), value);
-            }
-        }
-    }
-    if inputs.len() == sent_count {
-        return None;
-    }
-    Some(json::encode(&inputs).ok()?.get().into())
 }
 
 pub(super) fn versions_between<'d>(document: &Document, today: &Document, stored: &'d [Document]) -> Vec<&'d Document> {

@@ -106,21 +106,21 @@ impl<'d> Comparison<'d> {
         let mut warnings = Vec::new();
         for key in changed_keys(old, new) {
             match key.as_str() {
-                // the steps are compared one by one
-                "version" | "unique_keys" | "steps" => {}
+                // the steps are compared one by one, and so are the defaults
+                "version" | "unique_keys" | "steps" | "defaults" => {}
                 "state" => {
                     for field in self.kept_fields(changed_keys(&old.state, &new.state)) {
                         warnings.push(format!("they keep their own type of `{field}`"));
                     }
                 }
-                "defaults" => {
-                    for field in self.kept_fields(changed_keys(&old.defaults, &new.defaults)) {
-                        warnings.push(format!("they keep their own default of `{field}`"));
-                    }
-                }
                 "messages" => warnings.extend(self.messages()),
                 "on_end" => warnings.extend(End::all().filter_map(|end| self.end(end))),
                 key => warnings.push(format!("they keep their own `{key}`")),
+            }
+        }
+        for field in self.kept_fields(old.state.keys().cloned().collect()) {
+            if self.document.has_other_default(self.today, &field) {
+                warnings.push(format!("they keep their own default of `{field}`"));
             }
         }
         warnings
@@ -137,7 +137,7 @@ impl<'d> Comparison<'d> {
                 "they get the default of `{field}`, and no function reads their `{removed}`; if that is a renamed field, \
                  keep their own functions"
             )),
-            (None, FieldDefault::Unknown) => Some(format!(
+            (None, FieldDefault::Unreadable) => Some(format!(
                 "they get the default of `{field}` from each function's input type; make sure that it is the same constant in all"
             )),
             (None, _) => None,

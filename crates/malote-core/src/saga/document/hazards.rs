@@ -14,7 +14,7 @@
 
 use super::{
     Document,
-    calls::{CONDITION_FIELD, Call, Placed, Renames, Role, are_same, is_decision},
+    calls::{CONDITION_FIELD, Call, Placed, Renames, Role, is_decision},
     defaults::FieldDefault,
     hazard::{Cause, Hazard},
     members::{Members, field_of},
@@ -267,18 +267,11 @@ impl Pair<'_> {
         if let Some(former) = self.removed_input() {
             return Some(self.hazard(field, Cause::Replaces(former.to_owned())));
         }
-        let default = match self.new.document.default_of(field) {
-            FieldDefault::NotConstant => return Some(self.hazard(field, Cause::NoConstantDefault)),
-            default => default.constant(),
-        };
-        // the default of a nullable field is stored only since release 0.7.0
-        let is_nullable = !self.new.model.defaults.contains_key(field);
-        let differs = |version: &Document| match version.default_of(field).constant() {
-            None if is_nullable => false,
-            other => !are_same(&other, &default),
-        };
+        if matches!(self.new.document.default_of(field), FieldDefault::NotConstant) {
+            return Some(self.hazard(field, Cause::NoConstantDefault));
+        }
         let mut declaring = self.between.iter().filter(|version| version.model.state.contains_key(field));
-        let differing = declaring.find(|version| differs(version))?;
+        let differing = declaring.find(|version| version.has_other_default(self.new.document, field))?;
         Some(self.hazard(field, Cause::ChangedDefault(differing.version())))
     }
 

@@ -4,7 +4,7 @@
 //! that version 2 adds `discount`, and its default is waived. If version 3 changes that default, or reads the field in
 //! place of a removed one, the same waiver excuses that too.
 
-use super::{Deployed, Document, calls::are_same, deployed::versions_between};
+use super::{Deployed, Document, deployed::versions_between};
 use std::collections::BTreeSet;
 
 impl Deployed {
@@ -48,5 +48,5 @@ fn has_other_default(document: &Document, [earlier, today]: [&Document; 2], fiel
         return Some(member) != today.members.get(field);
     }
     let is_added = earlier.fields_added_since(document).any(|added| added == field);
-    is_added && !are_same(&earlier.default_of(field).constant(), &today.default_of(field).constant())
+    is_added && earlier.has_other_default(today, field)
 }

@@ -46,12 +46,13 @@ impl Upgrade<'_> {
             let is_nullable = self.to.state.get(*field).is_some_and(|declared| declared.is_optional);
             match default {
                 _ if !is_nullable || state.get(field).is_some() => {}
+                FieldDefault::Constant(value) if !json::is_set(value) => {}
                 FieldDefault::Constant(value) => state.update(self.to, "", [(*field, value.clone())].into())?,
                 FieldDefault::NotConstant => {
                     let version = self.to.version;
                     return Err(format!("the new field `{field}` has no constant default in version {version}"));
                 }
-                FieldDefault::Null | FieldDefault::Unknown => {}
+                FieldDefault::Unreadable | FieldDefault::Undescribed => {}
             }
         }
         Ok(())

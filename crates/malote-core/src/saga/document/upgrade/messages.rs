@@ -13,9 +13,11 @@ use crate::saga::{
     document::{
         State,
         calls::are_same,
+        defaults::FieldDefault,
+        json,
         members::field_of,
         model::{Request, Step},
-        value::{Mapping, split_target},
+        value::{Mapping, Value, split_target},
     },
 };
 
@@ -89,7 +91,27 @@ impl Upgrade<'_> {
         if step.is_function() && !are_same(&old.done, &new.done) {
             return Err(format!("it awaits the function of {name:?}, which has other results in version {version}"));
         }
+        // once it has moved, a nullable field that is missing in its command can no longer be told from a null
+        for input in new.fields.0.values() {
+            let mut fields = input.paths().into_iter().filter_map(|path| step.source(path));
+            if let Some(field) = fields.find(|field| self.needs_nullable_default(field, input)) {
+                return Err(format!(
+                    "it awaits the reply to {name:?}, which has `{field}` in version {version}; upgrade it after that reply"
+                ));
+            }
+        }
         self.check_inputs(step, old, new)
+    }
+
+    /// Whether a field is new and nullable, and this input would get a wrong value if it were omitted.
+    fn needs_nullable_default(&self, field: &str, input: &Value) -> bool {
+        let Some((_, default)) = self.new_fields.iter().find(|(added, _)| *added == field) else { return false };
+        match default {
+            FieldDefault::Constant(value) if !self.to.defaults.contains_key(field) => {
+                json::is_set(value) || input.is_nullable()
+            }
+            _ => false,
+        }
     }
 
     /// The target's step must not depend on a value that the instance had, and did not send.
