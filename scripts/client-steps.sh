@@ -65,6 +65,12 @@ compile_typescript() (
   node_modules/.bin/tsc "${@:2}"
 )
 
+# Sets STATICCHECK. It reads only the Go release that built it, so neither one on PATH nor a prebuilt one is used.
+install_staticcheck() {
+  STATICCHECK=$(target_dir)/tools/staticcheck-0.8.2/bin/staticcheck
+  [ -x "$STATICCHECK" ] || GOBIN=${STATICCHECK%/*} go install honnef.co/go/tools/cmd/staticcheck@v0.8.2
+}
+
 # use_go_library FOLDER: makes that module use today's library. By any other path, Go would compile and analyse it again.
 use_go_library() { go mod edit -C "$1" -replace "malote.invalid/malote=$PWD/clients/go"; }
 
