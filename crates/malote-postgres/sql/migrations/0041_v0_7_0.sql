@@ -1016,11 +1016,12 @@ $$;
 -- `is_lower`: the application also defines a higher version of this saga. The two may share nested types in its code, so a field that was
 -- added for the higher one appears in this one too, and is tolerated.
 -- `x-malote-variants` counts as a union only if both have it, since the libraries of 0.6.0 do not write it.
+-- A stored schema without nested fields may only list the version's effects, so it differs from none.
 -- JIT is off, because the planner's high estimates for schema_fields() would start the compiler.
 CREATE OR REPLACE FUNCTION malote.member_difference(stored jsonb, given jsonb, is_lower boolean) RETURNS text
 LANGUAGE plpgsql IMMUTABLE STRICT SET jit = off AS $$
 BEGIN
-    IF stored = given THEN
+    IF stored = given OR NOT EXISTS (SELECT FROM malote.schema_fields(stored) AS path WHERE path ~ '[.[]') THEN
         RETURN NULL;
     ELSIF strpos(stored::text, '"x-malote-variants":') > 0 AND strpos(given::text, '"x-malote-variants":') > 0 THEN
         stored := replace(stored::text, '"x-malote-variants":', '"anyOf":');
@@ -1106,19 +1107,28 @@ $$;
 -- For an event, that is its ID. But a saga's command gets a random ID, so the cause of a *child*, which a function of a *parent* saga
 -- starts, is the parent's seed and the call: the operation of a step or an undo, or the parent's end. A parent without `unique_keys` has
 -- no seed, and gives the hash that would be in it. Another order with the parent's key thus has other children.
+-- The row of another service's parent is not in this database, but its command has that hash, in the origin. If such a parent began
+-- before this database had release 0.7.0, its child may have begun under the command's ID, and keeps that. SECURITY DEFINER, because an
+-- application's role cannot read the migrations.
 CREATE OR REPLACE FUNCTION malote.start_cause() RETURNS text
-LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     admission constant jsonb := nullif(current_setting('malote_admission.current', true), '');
     parent constant uuid := coalesce(admission #>> '{address,malotesagaid}', admission ->> 'ended_saga');
     -- without the attempt's number: a refusal rolls back its child, and need not happen again after a restore
     operation constant text := regexp_replace(admission #>> '{address,malotesagaoperation}', ':(do|undo):[0-9]+:', $e$:\1:$e$);
+    origin constant text := admission #>> '{address,malotesagaorigin}';
     cause text;
 BEGIN
     IF parent IS NOT NULL THEN
         SELECT coalesce(split_part(s.seed, '.', 2), nullif(split_part(s.origin, '.', 4), ''), split_part(s.origin, '.', 3))
                || ' ' || coalesce(operation, parent || ':end')
           INTO cause FROM malote.saga s WHERE s.id = parent AND s.seeds_children AND NOT s.removed;
+    END IF;
+    IF cause IS NULL AND origin IS NOT NULL AND NOT EXISTS (SELECT FROM malote.saga s WHERE s.id = parent) THEN
+        SELECT coalesce(nullif(split_part(origin, '.', 4), ''), split_part(origin, '.', 3)) || ' ' || operation
+          INTO cause FROM malote.migration m
+         WHERE m.version = 41 AND substring(origin FROM '^[0-9]{1,18}')::bigint >= extract(epoch FROM m.applied_at) * 1000;
     END IF;
     RETURN coalesce(cause, admission #>> '{headers,causationid}');
 END

@@ -163,7 +163,9 @@ impl Postgres {
             // a version that is new since 0.5.0 may have changed a type that the lower ones share
             let has_own_types =
                 version == highest || versions.iter().any(|it| it.version == highest && it.is_unguarded);
-            if has_own_types && document.members().completes(stored.members()) {
+            let adds_effects =
+                document.knows_effects() && !stored.knows_effects() && document.members() == stored.members();
+            if has_own_types && (document.members().completes(stored.members()) || adds_effects) {
                 self.save_state_schema(tx, document).await?;
             }
             // the version's sagas may need an undo that this release has removed, so the stored ones stay

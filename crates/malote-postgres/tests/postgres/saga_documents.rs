@@ -157,6 +157,15 @@ async fn the_database_and_the_sidecar_agree_on_nested_fields() {
 }
 
 #[tokio::test]
+async fn a_stored_schema_that_only_lists_effects_differs_from_no_other() {
+    let Some((store, _)) = with_job().await else { return };
+    let nested = json!({"properties": {"lines": {"items": {"properties": {"price": {}}}}}});
+    let query = sqlx::query_scalar(r#"SELECT malote.member_difference('{"x-malote-effects": []}', $1::jsonb, false)"#);
+    let difference: Option<String> = query.bind(nested.to_string()).fetch_one(store.pool()).await.unwrap();
+    assert_eq!(difference, None);
+}
+
+#[tokio::test]
 async fn a_version_keeps_each_real_undo_that_a_release_has_had() {
     let Some((store, _)) = with_job().await else { return };
     assert_eq!(store.saga_documents("shop").await.unwrap()[0].real_undos(), None);

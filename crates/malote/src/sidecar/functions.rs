@@ -75,8 +75,16 @@ impl Functions {
         {
             return Ok(FunctionCall::CalledOff(Box::new(address.clone()), refusal));
         }
+        // The result comes first, because it rebuilds inputs in the form of the saga's own version.
+        let mut with_result = None;
+        if let Some((function, Address { undoes: Some(undone), .. })) = step
+            && function.reads_result()
+        {
+            let event = with_result.insert(Box::new(push.event.clone()));
+            self.add_result(function, undone, event).await?;
+        }
         // `adapted`, if any, is the message in the form that today's function expects.
-        let adapted = match self.versions.judge(push.event, address).await? {
+        let adapted = match self.versions.judge(with_result.as_deref().unwrap_or(push.event), address).await? {
             Verdict::Run(adapted) => adapted,
             Verdict::Unsafe(why) => return Ok(FunctionCall::Unsafe(reason_for_saga(push, &why))),
             Verdict::Lacking(version, wait) => return Ok(FunctionCall::Lacking(version, wait)),
@@ -84,16 +92,13 @@ impl Functions {
         let Some((function, address)) = step else {
             return Ok(FunctionCall::Request { event: adapted, withheld: None });
         };
-        let mut event = adapted.unwrap_or_else(|| Box::new(push.event.clone()));
+        let mut event = adapted.or(with_result).unwrap_or_else(|| Box::new(push.event.clone()));
         mark_validated(function, &mut event);
         // A compensation must be able to find what its step has done.
-        if let Some(undone) = &address.undoes {
-            if !push.is_transactional {
-                event.headers.push((EFFECT_KEY.into(), own_key(undone, push.event).0));
-            }
-            if function.reads_result() {
-                self.add_result(function, undone, &mut event).await?;
-            }
+        if let Some(undone) = &address.undoes
+            && !push.is_transactional
+        {
+            event.headers.push((EFFECT_KEY.into(), own_key(undone, push.event).0));
         }
         let withheld = if may_overlap(push) { function.refusal().map(str::to_owned) } else { None };
         Ok(FunctionCall::Request { event: Some(event), withheld })

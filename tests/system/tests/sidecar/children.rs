@@ -80,3 +80,29 @@ async fn the_keys_of_a_child_follow_from_its_parent_and_the_function_that_starts
         assert_eq!(BTreeSet::from_iter([first, of_other_order, of_earlier_release].concat()).len(), 9);
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_keys_of_a_child_follow_from_a_parent_in_another_database() {
+    let Some(mut scene) = Scene::with_parent(true).await else { return };
+    let mut causes = Vec::new();
+    for (state, migrated_at) in [(ANA, "2000"), (ANA, "2000"), (BOB, "2000"), (ANA, "3000"), (ANA, "3000")] {
+        for table in ["saga", "saga_log", "scheduled", "operation"] {
+            scene.execute(&format!("DELETE FROM malote.{table}")).await;
+        }
+        scene.execute(&format!("UPDATE malote.migration SET applied_at = '{migrated_at}-01-01'")).await;
+        scene.execute(&format!("SELECT malote.start_saga('app', 'job', '{state}')")).await;
+        let call = scene.next().await;
+        // only the parent's command is left, as in another service's database
+        let mut tx = scene.admit(&call).await.expect("it is admitted");
+        run(&mut tx, "SAVEPOINT parent; DELETE FROM malote.saga").await.unwrap();
+        let cause: String = sqlx::query_scalar("SELECT malote.start_cause()").fetch_one(&mut *tx).await.unwrap();
+        causes.push(cause);
+        run(&mut tx, "ROLLBACK TO parent; SELECT malote.reply('book.done', '{}')").await.unwrap();
+        tx.commit().await.unwrap();
+        call.answer(204, &[]);
+        scene.until_saga(r#"steps = '["yes"]'"#).await;
+    }
+    // a parent from before the migration gives the random ID of its command
+    assert_eq!(causes[0], causes[1]);
+    assert_eq!(BTreeSet::from_iter(causes).len(), 4);
+}

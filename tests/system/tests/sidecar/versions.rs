@@ -307,3 +307,28 @@ async fn the_end_function_gets_the_status_and_the_reason() {
     scene.release(&[next], &[], "").await;
     assert!(scene.fleet.logs().contains("have an end function that this release lacks"));
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_undo_that_reads_its_steps_result_gets_the_null_of_an_older_saga() {
+    // `tax` is the undo of `charge`, and takes another default for an absent `cap` in version 2
+    let version = |number: u32, cap: Value| {
+        let undo = json!([{"send": "tax", "fields": {"n": "state.n", "cap": cap}}]);
+        json!({
+            "saga": "job", "version": number, "key": "n", "state": {"n": "integer", "cap": "integer?"},
+            "messages": {"charge": {"done": "charge.done"}, "tax": {"done": "tax.done"}},
+            "steps": [
+                {"wait": "yes", "within": "1h"},
+                {"send": "charge", "stuck_on_failure": true, "fields": ["n"], "done": ["cap?"], "undo": undo},
+            ],
+        })
+    };
+    let Some(mut scene) = Scene::of_versions(&[version(1, json!("state.cap?"))]).await else { return };
+    scene.start_job(1).await;
+    scene.release(&[version(2, json!({"nullable": "state.cap"}))], &[], "").await;
+    scene.approve(1).await;
+    let step = scene.next().await;
+    assert!(scene.ask("cancel_saga('app', 'job', '1')").await);
+    scene.until_saga("status = 'compensating'").await;
+    scene.reply_with(step, "charge.done", "{}").await;
+    assert_eq!(scene.run_function("tax", "{}").await[1], json!({"n": 1, "cap": null}));
+}

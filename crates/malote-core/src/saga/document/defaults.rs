@@ -58,14 +58,22 @@ impl Document {
         if !are_same(&self.model.defaults.get(field), &other.model.defaults.get(field)) {
             return true;
         }
-        let defaults = [self, other].map(|version| match version.default_of(field) {
-            FieldDefault::Constant(value) => Some(value.get().to_owned()),
-            FieldDefault::NotConstant => Some(String::new()),
-            // a library sends null to a function only if the function would not take an absent value for null
-            FieldDefault::Undescribed if !version.sends_null_for(field) => Some("null".to_owned()),
-            FieldDefault::Undescribed | FieldDefault::Unreadable => None,
-        });
-        matches!(defaults, [Some(own), Some(others)] if own != others)
+        match (self.inferred_default(field), other.inferred_default(field)) {
+            (FieldDefault::Constant(own), FieldDefault::Constant(others)) => own.get() != others.get(),
+            (FieldDefault::Constant(_), FieldDefault::NotConstant) => true,
+            (FieldDefault::NotConstant, FieldDefault::Constant(_)) => true,
+            _ => false,
+        }
+    }
+
+    /// A library sends null to a function unless the function takes an absent value for null.
+    fn inferred_default(&self, field: &str) -> FieldDefault {
+        match self.default_of(field) {
+            FieldDefault::Undescribed if !self.sends_null_for(field) => {
+                FieldDefault::Constant(RawValue::NULL.to_owned())
+            }
+            default => default,
+        }
     }
 
     fn sends_null_for(&self, field: &str) -> bool {
@@ -80,7 +88,7 @@ impl Document {
 
     /// Whether the schema of its state says more than the document and the list of real undos.
     pub fn has_description(&self) -> bool {
-        !self.members.is_empty() || self.state_schema.get(KEYWORD).is_some()
+        !self.members.is_empty() || self.state_schema.get(KEYWORD).is_some() || self.knows_effects()
     }
 }
 

@@ -163,7 +163,7 @@ impl Deployed {
     /// The call may pass further fields if this release's state lacks them, as for a function that takes the whole state.
     fn can_stand_in(&self, document: &Document, call: Call<'_>, stored: &[Document]) -> bool {
         let Some((today, today_call)) = self.substitute(document, call) else { return false };
-        if are_kept_apart(today, document, stored) {
+        if are_kept_apart(today, document, stored) || document.has_other_kind(call, today, today_call) {
             return false;
         }
         let is_added = |path: &&Path| path.field().is_some_and(|field| !today.model.state.contains_key(field));

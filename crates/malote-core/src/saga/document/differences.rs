@@ -60,6 +60,7 @@ impl Deployed {
             warnings.extend(Comparison { document, today, reported }.deferred_results());
         }
         warnings.extend(self.changed_undos(document));
+        warnings.extend(self.changed_effects(document));
         warnings.extend(self.uncompared(document, today));
         warnings
     }
@@ -119,7 +120,13 @@ impl<'d> Comparison<'d> {
             }
         }
         for field in self.kept_fields(old.state.keys().cloned().collect()) {
-            if self.document.has_other_default(self.today, &field) {
+            if old.state[&field].is_optional && new.defaults.contains_key(&field) && !old.defaults.contains_key(&field)
+            {
+                warnings.push(format!(
+                    "if their `{field}` is null, they get its default from version {}",
+                    self.today.version()
+                ));
+            } else if self.document.has_other_default(self.today, &field) {
                 warnings.push(format!("they keep their own default of `{field}`"));
             }
         }

@@ -28,6 +28,7 @@ mod defaults;
 mod deployed;
 mod differences;
 mod duration;
+mod effects;
 mod flow;
 mod forecast;
 mod functions;
@@ -131,7 +132,7 @@ impl Document {
             Some(sagas) => {
                 let states = members.get("saga_states").and_then(|states| serde_json::from_str(states.raw.get()).ok());
                 let states: serde_json::Value = states.unwrap_or_default();
-                sagas.list(|saga| {
+                let mut documents = sagas.list(|saga| {
                     let document = Self::from_node(&saga.with_depth_reset())?;
                     let name = document.name();
                     let version = document.version();
@@ -140,7 +141,11 @@ impl Document {
                     Ok(Self { options, ..document }
                         .with_real_undos(undos::listed_in(&schema))
                         .with_state_schema(schema))
-                })
+                })?;
+                if let Some(answers) = members.get("answers") {
+                    effects::describe(&mut documents, answers);
+                }
+                Ok(documents)
             }
             // a declaration without sagas
             None if members.contains_key("service") && !members.contains_key("saga") => Ok(Vec::new()),

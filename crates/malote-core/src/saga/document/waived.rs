@@ -5,7 +5,7 @@
 //! place of a removed one, the same waiver excuses that too.
 
 use super::{Deployed, Document, deployed::versions_between};
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 impl Deployed {
     /// Compares today's waived hazards with those of each stored version since `document`.
@@ -13,32 +13,25 @@ impl Deployed {
         let Some(today) = self.versions_of(document.name()).next() else { return Vec::new() };
         let mut waived = self.hazards(document, stored);
         waived.retain(|hazard| self.waives(document, &hazard.field));
-        let mut warnings = Vec::new();
-        let mut warned = BTreeSet::new();
+        // one for each field
+        let mut warnings = BTreeMap::new();
         for earlier in versions_between(document, today, stored) {
             let former = Self::only(earlier).hazards(document, stored);
+            let version = earlier.version();
             for hazard in &waived {
                 let field = &hazard.field;
                 let former_causes = Vec::from_iter(former.iter().filter(|it| it.field == *field).map(|it| &it.cause));
                 let change = if has_other_default(document, [earlier, today], field) {
-                    format!(
-                        "they get the default of `{field}` from version {}, which differs from that",
-                        today.version()
-                    )
+                    format!("they get a default of `{field}` that differs from that of version {version}")
                 } else if !former_causes.is_empty() && !former_causes.contains(&&hazard.cause) {
-                    format!("{hazard}. That is another hazard than the one")
+                    format!("{hazard}. That is another hazard than the one of version {version}")
                 } else {
                     continue;
                 };
-                if warned.insert(field) {
-                    let version = earlier.version();
-                    warnings.push(format!(
-                        "{change} of version {version}; check that the waiver for `{field}` still holds"
-                    ));
-                }
+                warnings.entry(field).or_insert(format!("{change}; check that the waiver for `{field}` still holds"));
             }
         }
-        warnings
+        warnings.into_values().collect()
     }
 }
 

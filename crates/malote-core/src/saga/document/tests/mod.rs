@@ -1,4 +1,5 @@
 mod descriptions;
+mod effects;
 mod exemptions;
 mod idempotency_keys;
 mod loops;

@@ -1,6 +1,6 @@
 //! The default of a new nullable field, which a library describes beside the document.
 
-use super::versions::{after, first, forbidden, parse, second};
+use super::versions::{after, deploy, first, forbidden, parse, second};
 use crate::saga::document::{Deployed, Document, Upgrade};
 use serde_json::{Value, json};
 
@@ -54,6 +54,25 @@ fn a_function_gets_a_null_where_its_own_type_would_take_another_default() {
         let payload = Deployed::new(&[needs_null(3.into(), description)], []).with_defaults(old, "charge", b"{}", &[]);
         assert_eq!(payload, gets_null.then(|| br#"{"ceiling":null}"#.to_vec()));
     }
+}
+
+#[test]
+fn an_upgrade_accepts_a_null_default_that_is_described() {
+    for (description, is_accepted) in [(json!({"default": "null"}), true), (Value::Null, false)] {
+        let document = second(|it| it["steps"][2]["fields"] = json!({"ceiling": {"nullable": "state.ceiling"}}));
+        let upgraded = Upgrade::new(&parse(&first()), &described(document, &description)).apply(&after(&["held"]));
+        assert_eq!(upgraded.is_ok(), is_accepted, "{upgraded:?}");
+    }
+}
+
+#[test]
+fn a_field_that_is_no_longer_nullable_is_said_to_get_its_default() {
+    let new = second(|it| {
+        it["state"]["coupon"] = "string".into();
+        it["defaults"]["coupon"] = "none".into();
+    });
+    let warnings = deploy(&new, &json!({}), &[]).warnings(&parse(&first()), &[].into()).concat();
+    assert!(warnings.contains("if their `coupon` is null, they get its default"), "{warnings}");
 }
 
 #[test]

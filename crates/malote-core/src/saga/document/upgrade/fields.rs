@@ -68,8 +68,11 @@ impl Upgrade<'_> {
         let inputs = self.to.calls().flat_map(|call| call.inputs.0.values());
         for path in inputs.filter(|input| input.is_nullable()).flat_map(|input| input.paths()) {
             let Some(field) = path.whole_field() else { continue };
-            let is_new = !self.from.state.contains_key(field) && state.get(field).is_none();
-            if is_new && !self.to.steps().any(|step| step.writes(field)) {
+            let is_undescribed = |(added, default): &(&str, FieldDefault)| {
+                *added == field && !matches!(default, FieldDefault::Constant(_))
+            };
+            let lacks_default = self.new_fields.iter().any(is_undescribed) && state.get(field).is_none();
+            if lacks_default && !self.to.steps().any(|step| step.writes(field)) {
                 return Err(format!(
                     "the new field `{field}` would be null, since version {version} states no default; make it \
                      optional or not nullable"

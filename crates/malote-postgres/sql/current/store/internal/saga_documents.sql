@@ -208,11 +208,12 @@ $$;
 -- `is_lower`: the application also defines a higher version of this saga. The two may share nested types in its code, so a field that was
 -- added for the higher one appears in this one too, and is tolerated.
 -- `x-malote-variants` counts as a union only if both have it, since the libraries of 0.6.0 do not write it.
+-- A stored schema without nested fields may only list the version's effects, so it differs from none.
 -- JIT is off, because the planner's high estimates for schema_fields() would start the compiler.
 CREATE OR REPLACE FUNCTION malote.member_difference(stored jsonb, given jsonb, is_lower boolean) RETURNS text
 LANGUAGE plpgsql IMMUTABLE STRICT SET jit = off AS $$
 BEGIN
-    IF stored = given THEN
+    IF stored = given OR NOT EXISTS (SELECT FROM malote.schema_fields(stored) AS path WHERE path ~ '[.[]') THEN
         RETURN NULL;
     ELSIF strpos(stored::text, '"x-malote-variants":') > 0 AND strpos(given::text, '"x-malote-variants":') > 0 THEN
         stored := replace(stored::text, '"x-malote-variants":', '"anyOf":');
