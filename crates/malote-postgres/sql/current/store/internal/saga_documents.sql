@@ -213,11 +213,14 @@ $$;
 CREATE OR REPLACE FUNCTION malote.member_difference(stored jsonb, given jsonb, is_lower boolean) RETURNS text
 LANGUAGE plpgsql IMMUTABLE STRICT SET jit = off AS $$
 BEGIN
-    IF stored = given OR NOT EXISTS (SELECT FROM malote.schema_fields(stored) AS path WHERE path ~ '[.[]') THEN
+    IF stored = given THEN
         RETURN NULL;
     ELSIF strpos(stored::text, '"x-malote-variants":') > 0 AND strpos(given::text, '"x-malote-variants":') > 0 THEN
         stored := replace(stored::text, '"x-malote-variants":', '"anyOf":');
         given := replace(given::text, '"x-malote-variants":', '"anyOf":');
+    END IF;
+    IF NOT EXISTS (SELECT FROM malote.schema_fields(stored) AS path WHERE path ~ '[.[]') THEN
+        RETURN NULL;
     END IF;
     RETURN (SELECT path FROM (VALUES (stored, 1), (given, -1)) AS schemas (root, sign), malote.schema_fields(root) AS path
              WHERE path ~ '[.[]' GROUP BY path HAVING sum(sign) > 0 OR (sum(sign) < 0 AND NOT is_lower) ORDER BY path LIMIT 1);
