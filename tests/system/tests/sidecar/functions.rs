@@ -258,18 +258,24 @@ async fn a_function_without_a_compensation_ends_before_its_saga_or_is_reported()
     step.remove("undo");
     step.insert("nothing_to_undo".into(), true.into());
     let Some(mut scene) = Scene::with_saga(&document).await else { return };
-    let mut cancelled_during_call = async |n: i64| {
+    let cancelled_during_call = async |scene: &mut Scene, n: i64| {
         scene.start_job(n).await;
         let call = scene.next().await;
         assert!(scene.ask(&format!("cancel_saga('app', 'job', '{n}')")).await);
         scene.until_saga(&format!("key = '{n}' AND status = 'compensating'")).await;
         call
     };
-    let (slow, failing) = (cancelled_during_call(1).await, cancelled_during_call(2).await);
+    let slow = cancelled_during_call(&mut scene, 1).await;
     scene.reply_with(slow, "book.done", r#"{"hold": 7}"#).await;
     scene.until_saga("key = '1' AND status = 'compensated'").await;
-    failing.answer(500, &[]);
+    // After a slow failure, an effect may still be running, and is called again. So the failure must not be classed by its duration.
+    let forget_doubt = r#"CREATE FUNCTION forget_doubt() RETURNS trigger LANGUAGE plpgsql AS $$
+        BEGIN NEW.history := regexp_replace(NEW.history, ',"running_until":"[^"]*"', '', 'g'); RETURN NEW; END $$;
+        CREATE TRIGGER forget_doubt BEFORE INSERT OR UPDATE ON malote.parked FOR EACH ROW EXECUTE FUNCTION forget_doubt()"#;
+    scene.execute(forget_doubt).await;
+    cancelled_during_call(&mut scene, 2).await.answer(500, &[]);
     scene.until_saga("key = '2' AND status = 'compensated' AND legs LIKE '%not called any more%'").await;
+    scene.execute("DROP FUNCTION forget_doubt CASCADE").await;
     assert!(!scene.has_request());
     scene.until_rows("SELECT kind FROM malote.incident", 0).await;
 
