@@ -32,7 +32,7 @@ async function versionsOf(...states: z.ZodType<{ id: string }>[]) {
 function done(): void {}
 
 test("a flat state, or a saga without functions, is not described", async () => {
-  assert.equal(await versionsOf(stateWith(z.record(z.string(), z.array(z.int()))), stateWith(z.json())), undefined);
+  assert.equal(await versionsOf(stateWith(z.record(z.string(), z.array(z.int()))), stateWith(z.array(z.json()))), undefined);
   const service = newService();
   service.saga(new Saga("nap", 1, stateWith(z.object({ a: z.int() })), { key: "id" }).sleep("1s"));
   assert.equal(await statesOf(service), undefined);

@@ -1016,19 +1016,16 @@ $$;
 -- `is_lower`: the application also defines a higher version of this saga. The two may share nested types in its code, so a field that was
 -- added for the higher one appears in this one too, and is tolerated.
 -- `x-malote-variants` counts as a union only if both have it, since the libraries of 0.6.0 do not write it.
--- A stored schema without nested fields may only list the version's effects, so it differs from none.
+-- A stored schema that has only malote's own keywords describes no fields, and so differs from none.
 -- JIT is off, because the planner's high estimates for schema_fields() would start the compiler.
 CREATE OR REPLACE FUNCTION malote.member_difference(stored jsonb, given jsonb, is_lower boolean) RETURNS text
 LANGUAGE plpgsql IMMUTABLE STRICT SET jit = off AS $$
 BEGIN
-    IF stored = given THEN
+    IF stored = given OR stored - ARRAY['type', 'x-malote-effects', 'x-malote-nullable', 'x-malote-undos'] = '{}' THEN
         RETURN NULL;
     ELSIF strpos(stored::text, '"x-malote-variants":') > 0 AND strpos(given::text, '"x-malote-variants":') > 0 THEN
         stored := replace(stored::text, '"x-malote-variants":', '"anyOf":');
         given := replace(given::text, '"x-malote-variants":', '"anyOf":');
-    END IF;
-    IF NOT EXISTS (SELECT FROM malote.schema_fields(stored) AS path WHERE path ~ '[.[]') THEN
-        RETURN NULL;
     END IF;
     RETURN (SELECT path FROM (VALUES (stored, 1), (given, -1)) AS schemas (root, sign), malote.schema_fields(root) AS path
              WHERE path ~ '[.[]' GROUP BY path HAVING sum(sign) > 0 OR (sum(sign) < 0 AND NOT is_lower) ORDER BY path LIMIT 1);
