@@ -32,7 +32,10 @@ async function versionsOf(...states: z.ZodType<{ id: string }>[]) {
 function done(): void {}
 
 test("a flat state, or a saga without functions, is not described", async () => {
-  assert.equal(await versionsOf(stateWith(z.record(z.string(), z.array(z.int()))), stateWith(z.array(z.json()))), undefined);
+  assert.equal(
+    await versionsOf(stateWith(z.record(z.string(), z.array(z.int()))), stateWith(z.array(z.json()))),
+    undefined,
+  );
   const service = newService();
   service.saga(new Saga("nap", 1, stateWith(z.object({ a: z.int() })), { key: "id" }).sleep("1s"));
   assert.equal(await statesOf(service), undefined);
@@ -124,7 +127,10 @@ test("a given JSON Schema is used if it is self-contained", async () => {
   const service = newService();
   for (const [index, $ref] of ["#/definitions/line", "line.json"].entries()) {
     const definitions = { line: { properties: { price: { default: 1 } } } };
-    const jsonSchema = { properties: { id: { type: "string" }, value: { items: { $ref } } }, definitions };
+    const jsonSchema = {
+      properties: { id: { type: "string" }, value: { type: "array", items: { $ref } } },
+      definitions,
+    };
     service.saga(new Saga("cart", index + 1, stateWith(z.unknown()), { key: "id", jsonSchema }).onEnd(done));
   }
   const { cart } = await statesOf(service as never);
@@ -136,7 +142,7 @@ test("a given JSON Schema is not used if it may contain a generated default", as
   const service = newService();
   for (const [index, code] of [() => "constant", randomUUID].entries()) {
     const State = z3.object({ id: z3.string(), value: z3.array(z3.object({ code: z3.string().default(code) })) });
-    const value = { items: { properties: { code: { default: code() } } } };
+    const value = { type: "array", items: { properties: { code: { default: code() } } } };
     const jsonSchema = { properties: { id: { type: "string" }, value } };
     service.saga(new Saga("cart", index + 1, State, { key: "id", jsonSchema }).onEnd(done));
   }
