@@ -48,7 +48,8 @@ fn a_new_member_must_be_neither_a_replacement_nor_a_result_nor_without_a_default
         assert!(found.contains(expected) && found.is_empty() == expected.is_empty(), "{expected}: {found}");
     };
     for (members, change, hazard, refusal) in cases {
-        let (old, new) = (with_lines(1, &["sku", "price"], change), with_lines(2, members, change));
+        let old = with_lines(1, &["sku", "price"], change);
+        let new = with_lines(2, members, change);
         let first_hazard =
             |deployed: &[Document]| Deployed::new(deployed, []).hazards(&old, &[]).first().map(Hazard::to_string);
         matches(first_hazard(std::slice::from_ref(&new)), hazard);

@@ -21,7 +21,8 @@ fn described(mut document: Value, description: &Value) -> Document {
 #[test]
 fn an_older_saga_gets_a_constant_default_in_its_commands_and_by_an_upgrade() {
     let long = "100000000000000000001";
-    let (old, new) = (parse(&first()), with_ceiling(2, &json!({"default": long})));
+    let old = parse(&first());
+    let new = with_ceiling(2, &json!({"default": long}));
     let deployed = Deployed::new(std::slice::from_ref(&new), []);
     assert!(deployed.hazards(&old, &[]).is_empty());
     let payload = deployed.with_defaults(&old, "charge", b"{}", &[]).unwrap();
@@ -78,7 +79,8 @@ fn a_field_that_is_no_longer_nullable_is_said_to_get_its_default() {
 #[test]
 fn a_call_in_flight_is_not_upgraded_to_a_version_that_adds_a_nullable_default() {
     for (default, is_refused) in [("500", true), ("null", false)] {
-        let (old, new) = (parse(&first()), with_ceiling(2, &json!({"default": default})));
+        let old = parse(&first());
+        let new = with_ceiling(2, &json!({"default": default}));
         let refusal = Upgrade::new(&old, &new).apply(&after(&["held", "yes"])).err();
         assert_eq!(refusal.is_some_and(|why| why.contains("upgrade it after that reply")), is_refused);
     }
